@@ -33,7 +33,9 @@ export function keysFix({ busiest }: Growth): Fix {
 export async function fixForFullKeys(facts: Facts): Promise<Fix | undefined> {
   const database = await fullestDatabase(facts);
   if (database === undefined || database.share < SHARES.full) return undefined;
-  const growth = await facts.probes.growth(database.state, database.samples, database.fileShare < 1).catch(() => undefined);
+  const growth = await facts.probes
+    .growth(database.state, database.samples, database.fileShare < 1)
+    .catch(() => undefined);
   return growth?.holds === 'keys' ? keysFix(growth) : undefined;
 }
 

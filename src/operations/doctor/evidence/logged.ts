@@ -16,6 +16,7 @@ import type { Level } from '../report.ts';
 import { derived, type Facts } from './facts.ts';
 import { type History, histories } from './histories.ts';
 import { localHistory } from './node/history.ts';
+import { membershipFaults } from './node/membership.ts';
 import type { KnownMember } from './reach.ts';
 import { isUnderPresentSettings } from './restart-loop.ts';
 import { isSameSubject, type Subject } from './subject.ts';
@@ -288,10 +289,10 @@ async function isGone(
   { situation, current }: LoggedMember,
   { rule, code, details }: LogEvent,
 ): Promise<boolean> {
-  // The files may have been replaced since that run.
-  if (situation !== undefined && (code === 'data-unreadable' || code === 'member-removed')) {
-    const { answer, damage } = await localHistory(facts);
-    return answer !== 'unknown' && damage === undefined;
+  // The files or the member list may have changed since that run.
+  if (situation !== undefined && ['data-unreadable', 'data-lost', 'member-removed'].includes(code)) {
+    const [{ answer, damage }, faults] = await Promise.all([localHistory(facts), membershipFaults(facts)]);
+    return answer !== 'unknown' && damage === undefined && faults.length === 0;
   }
   const { network, data } = situation?.node ?? {};
   const url = `http://${details.address}`;

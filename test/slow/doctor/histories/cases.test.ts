@@ -67,6 +67,11 @@ const FURTHER: readonly Case[] = [
     onKubeadm({ kind: 'add', on: [2] }),
     'healthy',
   ],
+  [
+    'a log still ends with a refused start, although the cluster was founded anew since',
+    onKubeadm({ kind: 'wipe', on: [3], starts: true }, OTHERS_FOUNDED_ANEW),
+    'healthy',
+  ],
   ['the log of a member was deleted', onKubeadm({ kind: 'delete the log', on: [3], starts: true }), 'healthy'],
 ];
 

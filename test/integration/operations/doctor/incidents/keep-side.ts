@@ -14,31 +14,31 @@ async function helpCommand(scene: Scene, host: Host, words: string): Promise<str
   return help.split('\n').find((line) => line.startsWith('     ') && line.includes(words)) ?? 'false';
 }
 
-/** Keeps the cluster of `kept`, and lets the other hosts join it. Returns the arguments for `doctor` on the last host. */
-export async function keepCluster(scene: Scene, fix: string, kept: Host, others: readonly Host[]): Promise<string[]> {
-  expect(fix).toMatch(/choose the side to keep: .*help recovery/);
-  for (const command of printedCommands(fix).filter((each) => /\bside\d/.test(each))) {
-    if (command.includes(' salvage ')) await Promise.all(others.map((host) => host.stop()));
-    // salvage tells its verdict by its exit code, so the file shows that the command has worked.
-    await scene.paste(command.startsWith('etcdctl') ? command : `${command}; test -s side1*`);
-  }
-  for (const host of others) await scene.paste(await helpCommand(scene, host, '/member.old-'));
-  let args: string[] = [];
-  for (const host of others)
-    args = await follow(
-      scene,
-      host,
-      await nextFix(scene, [...onNode(scene, host), `--only-endpoints=${kept.clientUrl}`]),
-    );
-  return args;
+/** Saves two sides that serve, as the fix says. */
+export async function saveSides(scene: Scene, fix: string): Promise<void> {
+  const saves = printedCommands(fix).filter((command) => command.includes('snapshot save side'));
+  expect(saves, fix).toHaveLength(2);
+  for (const command of saves) await scene.paste(command);
 }
 
-/** Keeps the data of a host that runs alone, by restoring it on all hosts. @param listed the name in its member list */
-export async function keepData(scene: Scene, kept: Host, listed: string, hosts: readonly Host[]): Promise<void> {
+/** Keeps the cluster of `kept`, and lets the other hosts join it. */
+export async function keepCluster(scene: Scene, kept: Host, others: readonly Host[]): Promise<void> {
+  for (const host of others) await scene.paste(await helpCommand(scene, host, '/member.old-'));
+  for (const host of others)
+    await follow(scene, host, await nextFix(scene, [...onNode(scene, host), `--only-endpoints=${kept.clientUrl}`]));
+}
+
+/** Keeps the data of a host that runs alone, by restoring it on all hosts. */
+export async function keepData(scene: Scene, kept: Host, hosts: readonly Host[]): Promise<void> {
   await scene.paste(`etcdctl snapshot save now.db --only-endpoints=${kept.clientUrl}`);
-  const gone = hosts.some(({ name }) => name === listed) ? [] : [`--peer ${listed}=`];
-  const peers = [...gone, ...hosts.map(({ name, peerUrl }) => `--peer ${name}=${peerUrl}`)].join(' ');
+  const peers = hosts.map(({ name, peerUrl }) => `--peer ${name}=${peerUrl}`).join(' ');
   for (const host of hosts) await host.process.stop();
-  for (const host of hosts) await scene.paste(`${await helpCommand(scene, host, 'snapshot restore now.db')} ${peers}`);
+  for (const host of hosts) {
+    const restore = `${await helpCommand(scene, host, 'snapshot restore now.db')} ${peers}`;
+    // If the host's data has another member's name, the restore says how to move that data aside first.
+    await scene.paste(restore).catch(async (error: unknown) => {
+      await scene.paste(`${/aside: (mv .*)/.exec(String(error))?.[1] ?? 'false'} && ${restore}`);
+    });
+  }
   for (const host of hosts) host.start();
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect } from 'vitest';
 import { shellQuote } from '../../../../support/processes/run.ts';
 import { commandIn, describeIncidents, nextFix, writeKeptKey } from './incident.ts';
-import { keepCluster, keepData } from './keep-side.ts';
+import { keepCluster, keepData, saveSides } from './keep-side.ts';
 import { onNode } from './on-node.ts';
 import { endpointsOf, type Host, initialCluster, type Scene } from './scene.ts';
 
@@ -27,10 +27,10 @@ async function restorePlainly(scene: Scene, hosts: readonly Host[], peerUrl: str
   for (const host of hosts) await host.serves();
 }
 
-const keepFirst = (listed: string) => (scene: Scene, fix: string) => {
-  expect(fix).toMatch(/\(3\) .*choose the side to keep: etcdctl help recovery/);
-  return keepData(scene, scene.host(1), listed, allThree(scene));
-};
+function keepFirst(scene: Scene, fix: string): Promise<void> {
+  expect(fix).toMatch(/\(3\) .*choose the side to keep: `?etcdctl help recovery/);
+  return keepData(scene, scene.host(1), allThree(scene));
+}
 
 describeIncidents('the state after a plain restore, or a first start without configuration', [
   {
@@ -40,7 +40,7 @@ describeIncidents('the state after a plain restore, or a first start without con
       await restorePlainly(scene, allThree(scene), scene.host(1).peerUrl);
       return [endpointsOf(...allThree(scene))];
     },
-    cure: keepFirst('default'),
+    cure: keepFirst,
   },
   {
     cause: 'three restored clusters that are all listed at localhost',
@@ -49,7 +49,7 @@ describeIncidents('the state after a plain restore, or a first start without con
       await restorePlainly(scene, allThree(scene), DEFAULT_PEER_URL);
       return [endpointsOf(...allThree(scene))];
     },
-    cure: keepFirst('default'),
+    cure: keepFirst,
   },
   {
     cause: "three restored clusters, of which the kept cluster is listed at another host's peer URL",
@@ -58,7 +58,7 @@ describeIncidents('the state after a plain restore, or a first start without con
       await restorePlainly(scene, allThree(scene), scene.host(3).peerUrl);
       return [endpointsOf(...allThree(scene))];
     },
-    cure: keepFirst('default'),
+    cure: keepFirst,
   },
   {
     cause: 'three idle clusters that a package has started with the same flags',
@@ -79,7 +79,7 @@ describeIncidents('the state after a plain restore, or a first start without con
       await writeKeptKey(scene, scene.host(1));
       return [endpointsOf(...allThree(scene))];
     },
-    cure: keepFirst('m1'),
+    cure: keepFirst,
   },
   {
     cause: 'a member that --force-new-cluster has split from two others',
@@ -94,10 +94,11 @@ describeIncidents('the state after a plain restore, or a first start without con
       return [endpointsOf(first, second, third)];
     },
     cure: async (scene, fix) => {
+      await saveSides(scene, fix);
       await scene.host(1).stop();
       scene.host(1).start({ 'force-new-cluster': undefined, 'listen-peer-urls': scene.host(1).peerUrl });
       await scene.host(1).serves();
-      await keepCluster(scene, fix, scene.host(1), allThree(scene).slice(1));
+      await keepCluster(scene, scene.host(1), allThree(scene).slice(1));
     },
   },
   {
