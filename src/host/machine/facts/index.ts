@@ -26,3 +26,4 @@ export {
   valueOf,
 } from './settings.ts';
 export { RELOAD_REMARK, runSystemctl, unitStartProblem } from './systemd-steps.ts';
+export { resolvedUrl, withAliases } from './peer-urls.ts';

@@ -64,7 +64,7 @@ const damagedFiles = forEach(situations, async (situation, facts) => {
   if (other && hasQuorum(other) && situation.own === undefined) {
     const listed = other.members.find(({ ID }) => stored?.kind === 'member' && ID === stored.memberId);
     const entry = listed ?? claimedEntry(peerUrls, other.members);
-    return rejoining(facts, { ...situation, kind: 'damaged', entry, other }, text);
+    return rejoining(facts, { ...situation, entry, other }, text);
   }
   const inspect = etcdutl`inspect ${node.data.path} ${{ walDir: node.data.walDir }}`;
   return {

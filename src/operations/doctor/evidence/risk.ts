@@ -11,19 +11,14 @@ import { hasFormed } from './list-change.ts';
 import type { MemberCondition } from './member-conditions.ts';
 import { localHistory } from './node/history.ts';
 import { hasStarted } from './node/identity.ts';
-import type { MembershipFault } from './node/membership.ts';
 import { endpointsOf, type Situation } from './node/situation.ts';
 import { isNeverAhead } from './progress.ts';
 import type { SilentCondition } from './silent-cluster.ts';
 
 type Only<Item, Kind> = Item & { readonly kind: Kind };
 
-type OfOtherCluster = 'own-cluster' | 'foreign' | 'founded-anew' | 'founded-differently' | 'not-restored';
-type Unusable = OfOtherCluster | 'removed' | 'not-added' | 'data-lost' | 'reverted';
-type OfEntry = { readonly entry: Member | undefined; readonly kind: 'damaged' | 'listed-elsewhere' };
-
-/** The member's own files disagree with the other members. */
-export type LocalProof = Situation & (Only<MembershipFault, Unusable> | OfEntry);
+/** The member's own files disagree with the other members. `entry` is its entry in their member list. */
+export type LocalProof = Situation & { readonly entry: Member | undefined };
 
 /** The member does not answer. Only the operator knows what is left on its host, so each step states that condition. */
 export type Absence = Only<MemberCondition, 'down' | 'unreachable' | 'not-started'>;
@@ -36,8 +31,9 @@ export type Proof =
   | Only<SilentCondition, 'ids-differ' | 'never-formed'>
   /** The hash of `odd` differs from the majority's hash, which `sound` has. */
   | { readonly kind: 'hashes-differ'; readonly odd: AnsweringMember; readonly sound: AnsweringMember }
-  /** The member's entry gets a peer URL on the host at which the member has answered. */
-  | { readonly kind: 'answers' };
+  /** The member's entry gets a peer URL on the host at which the member has answered, or which doctor has examined. */
+  | { readonly kind: 'answers' }
+  | (LocalProof & { readonly kind: 'listed-elsewhere' });
 
 /** One of several histories. Its data is at a member that serves clients, or else in the files of a stopped member. */
 export type Side = {
@@ -100,9 +96,7 @@ export async function riskOfFiles(facts: Facts, situation: Situation): Promise<R
 }
 
 async function riskOnNode(facts: Facts, proof: LocalProof): Promise<Risk> {
-  const { kind, own, other, entry } = proof;
-  // Only the member's peer URL changes.
-  if (kind === 'listed-elsewhere') return NONE;
+  const { own, other, entry } = proof;
   if (own === undefined) return riskOfFiles(facts, proof);
   // A member that serves can take a write at any moment, so only a blank member is given up without a choice.
   const here = await sideOf(facts, own);
@@ -111,7 +105,7 @@ async function riskOnNode(facts: Facts, proof: LocalProof): Promise<Risk> {
 }
 
 export async function riskOf(facts: Facts, proof: Proof): Promise<Risk> {
-  if ('node' in proof) return riskOnNode(facts, proof);
+  if ('node' in proof) return 'kind' in proof && proof.kind === 'listed-elsewhere' ? NONE : riskOnNode(facts, proof);
   if (proof.kind === 'hashes-differ') {
     const { odd, sound } = proof;
     if (await isNeverAhead(facts, odd, sound)) return NONE;

@@ -1,8 +1,5 @@
 /** Finds the node's member in a member list. */
-import { isIP } from 'node:net';
 import type { Member } from '../../../../protocol/wire/index.ts';
-import { filterAsync } from '../../lists.ts';
-import { withHost } from '../urls.ts';
 import type { Facts } from '../facts.ts';
 import type { Subject } from '../subject.ts';
 import {
@@ -33,21 +30,6 @@ function entryOf(node: LocalNode, members: readonly Member[]): Member | undefine
  */
 export const claimedEntry = (ownUrls: readonly string[], members: readonly Member[]): Member | undefined =>
   members.find(({ peerURLs }) => peerURLs.some((url) => ownUrls.includes(url)));
-
-/** etcd compares peer URLs after it has resolved their names. */
-export async function resolvedUrl({ network }: LocalNode, url: string): Promise<string> {
-  const host = /\/\/([\w.-]+):/.exec(url)?.[1];
-  const address = host && isIP(host) === 0 ? (await network?.resolve(host))?.[0] : undefined;
-  return address === undefined ? url : withHost(url, address);
-}
-
-/** Returns `own`, and the listed URLs that lead to the same addresses. No name is resolved if `own` is listed as it is. */
-export async function withAliases(node: LocalNode, own: readonly string[], listed: readonly string[]) {
-  if (listed.some((url) => own.includes(url))) return own;
-  const others = [...new Set(listed)];
-  const keys = await Promise.all(own.map((url) => resolvedUrl(node, url)));
-  return [...own, ...(await filterAsync(others, async (url) => keys.includes(await resolvedUrl(node, url))))];
-}
 
 /** Whether `--initial-cluster` gives a peer URL to another member, and has a different entry for this member. */
 export function isOfOtherMember(settings: MemberSettings, url: string): boolean {

@@ -3,13 +3,14 @@ import type { Member } from '../../../../protocol/wire/index.ts';
 import { classified, type Facts } from '../facts.ts';
 import { histories } from '../histories.ts';
 import { haveSameItems, isLocalhost } from '../urls.ts';
-import { claimedEntry, hasStarted, resolvedUrl } from './identity.ts';
+import { claimedEntry, hasStarted } from './identity.ts';
 import {
   initialCluster,
   isComplete,
   isSet,
   listOf,
   type MemberSettings,
+  resolvedUrl,
   type StoredMember,
   valueOf,
 } from '../../../../host/machine/facts/index.ts';

@@ -9,7 +9,7 @@ import { filterAsync } from '../../lists.ts';
 import { derived, type Facts } from '../facts.ts';
 import type { Subject } from '../subject.ts';
 import { isLocalhost, withHost } from '../urls.ts';
-import { currentSettings, isOfOtherMember, localSubject, withAliases } from './identity.ts';
+import { currentSettings, isOfOtherMember, localSubject } from './identity.ts';
 import {
   type ClusterList,
   initialCluster,
@@ -20,6 +20,7 @@ import {
   type StoredData,
   type StoredList,
   type UnreadData,
+  withAliases,
 } from '../../../../host/machine/facts/index.ts';
 import { hostOf } from '../../../../base/etcd/member-urls.ts';
 import { rivalsOfFailedUnit } from './ports.ts';

@@ -228,6 +228,6 @@ describe('a restore on a node', () => {
   ])('help recovery gives %s commands with the rights that they need', async (_, options, prefix) => {
     const { out } = await nodeWith(unit('--data-dir=/data'), options).run(['help', 'recovery']);
     const prefixes = [...out.matchAll(/^ {5}(.*?)(?:etcd[cu]tl|chroot) /gm)].map(([, found]) => found);
-    expect(prefixes).toEqual(Array.from({ length: 9 }, () => prefix));
+    expect(prefixes).toEqual(Array.from({ length: 12 }, () => prefix));
   });
 });
