@@ -18,6 +18,9 @@ const onKubeadm = (...operations: Operation[]): History => ({
   operations,
 });
 
+/** Three masters that have joined in turn, so that their settings differ. */
+const withMasters = (...operations: Operation[]): History => ({ ...onKubeadm(...operations), joinsInTurn: true });
+
 const THIRD_DOWN: Operation = { kind: 'stop', on: [3] };
 const COMPACTION: Operation = { kind: 'compact', on: [1] };
 const OTHERS_RESTORED: Operation = { kind: 'restore with the old IDs', on: [1, 2], afterPowerCut: true, starts: true };
@@ -26,7 +29,7 @@ const OTHERS_FOUNDED_ANEW: Operation = { kind: 'wipe', on: [1, 2], afterPowerCut
 type Case = readonly [title: string, history: History, ending: Verdict['ending']];
 
 const IN_THE_GATE: readonly Case[] = [
-  ['a master was removed while it was down', onKubeadm(THIRD_DOWN, { kind: 'remove', on: [3] }), 'healthy'],
+  ['a master was removed while it was down', withMasters(THIRD_DOWN, { kind: 'remove', on: [3] }), 'healthy'],
   ['the other members were founded anew with the same IDs', onKubeadm(OTHERS_FOUNDED_ANEW), 'choice'],
   [
     'the other members were restored, and the database of the third is behind its log',
@@ -37,14 +40,29 @@ const IN_THE_GATE: readonly Case[] = [
 
 const FURTHER: readonly Case[] = [
   [
-    'a master was removed while it was down, and the others have compacted',
-    onKubeadm(THIRD_DOWN, { kind: 'remove', on: [3] }, COMPACTION),
+    'the first master was removed while it was down, and the others have compacted',
+    withMasters({ kind: 'stop', on: [1] }, { kind: 'remove', on: [1] }, COMPACTION),
     'healthy',
   ],
-  ["a master's data was deleted", onKubeadm({ kind: 'wipe', on: [3], starts: true }), 'healthy'],
+  [
+    "the first master's data was deleted, and the others have compacted",
+    withMasters({ kind: 'wipe', on: [1] }, COMPACTION),
+    'healthy',
+  ],
+  [
+    "the first master's data was deleted, and the kubelet has started it",
+    withMasters({ kind: 'wipe', on: [1], starts: true }),
+    'healthy',
+  ],
+  [
+    'a master was removed while it was down, and the others have compacted',
+    withMasters(THIRD_DOWN, { kind: 'remove', on: [3] }, COMPACTION),
+    'healthy',
+  ],
+  ["a master's data was deleted", withMasters({ kind: 'wipe', on: [3], starts: true }), 'healthy'],
   [
     "a master's data was deleted, and the others have compacted",
-    onKubeadm({ kind: 'wipe', on: [3], starts: true }, COMPACTION),
+    withMasters({ kind: 'wipe', on: [3], starts: true }, COMPACTION),
     'healthy',
   ],
   [

@@ -81,6 +81,9 @@ class Visit {
       const urls = this.#site.machines.map(({ host }) => host.clientUrl);
       screen = await this.#read(this.#site, machine, [`--only-endpoints=${urls.join(',')}`]);
     }
+    const needsPeer = !hasSteps(screen) && /URL of a member that works|with another member's URL/.test(screen.fix);
+    const peer = needsPeer ? (await this.#site.serving()).find((each) => each !== machine) : undefined;
+    if (peer) screen = await this.#read(this.#site, machine, [`--only-endpoints=${peer.host.clientUrl}`]);
     this.diary.push(`--- on ${machine.name}\n${screen.text}`);
     return screen;
   }

@@ -1,7 +1,7 @@
 /** Three machines, the writes that their members have acknowledged, and the backups of an earlier day. */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { initialCluster, Scene } from '../../../integration/operations/doctor/incidents/scene.ts';
+import { type Flags, initialCluster, Scene } from '../../../integration/operations/doctor/incidents/scene.ts';
 import type { EtcdRelease } from '../../../support/servers/binaries.ts';
 import { until } from '../../../support/until.ts';
 import { base64, copyFiles, Machine, type Supervisor } from './machine.ts';
@@ -10,6 +10,8 @@ export interface SetUp {
   readonly supervisor: Supervisor;
   /** With frequent Raft snapshots, etcd does not start on a database that has lost its last writes. */
   readonly snapshotsOften: boolean;
+  /** As with kubeadm, the members join in turn. The first member's `--initial-cluster` then names only that member. */
+  readonly joinsInTurn?: boolean;
 }
 
 const SETTLE_MS = 5000;
@@ -36,7 +38,7 @@ export class Site {
     return join(this.scene.directory, `${name}.older`);
   }
 
-  async begin({ snapshotsOften }: SetUp): Promise<void> {
+  async begin({ snapshotsOften, joinsInTurn }: SetUp): Promise<void> {
     const flags = {
       'initial-cluster': initialCluster(this.machines.map(({ host }) => host)),
       'heartbeat-interval': '100',
@@ -46,7 +48,7 @@ export class Site {
       ...(snapshotsOften && { 'snapshot-count': '10' }),
       ...(this.scene.release.series !== '3.3' && { 'log-level': 'info' }),
     };
-    for (const machine of this.machines) machine.start(flags);
+    for (const machine of this.machines) machine.start({ ...flags, ...(joinsInTurn && (await this.#admit(machine))) });
     await until(async () => (await this.serving()).length === 3);
     await until(async () => (await this.write()).length === 3);
     await this.machines[0]!.host.go('snapshot', 'save', this.backup);
@@ -56,6 +58,15 @@ export class Site {
       copyFiles(machine.memberDir, this.olderCopyOf(machine));
     }
     await this.write();
+  }
+
+  /** Adds a member to the members before it, and returns the flags with which it joins them. */
+  async #admit(machine: Machine): Promise<Flags> {
+    const hosts = this.machines.slice(0, this.machines.indexOf(machine) + 1).map(({ host }) => host);
+    if (hosts.length === 1) return { 'initial-cluster': initialCluster(hosts) };
+    for (const host of hosts.slice(0, -1)) await host.serves();
+    await hosts[0]!.go('member', 'add', machine.name, `--peer-urls=${machine.host.peerUrl}`);
+    return { 'initial-cluster': initialCluster(hosts), 'initial-cluster-state': 'existing' };
   }
 
   /** Waits until each member serves or has exited, and returns the members that serve. Some members never do either. */

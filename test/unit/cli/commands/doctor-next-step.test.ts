@@ -1,11 +1,12 @@
 /** The marks and the next step on doctor's screen. */
 import { expect, it } from 'vitest';
+import { doctorReport } from '../../../../src/cli/command-parts/doctor/report.ts';
 import { wrapFix } from '../../../../src/cli/command-parts/doctor/screen/fix-lines.ts';
 import { listenFlag } from '../../../../src/operations/doctor/advice/reach.ts';
 import { inline, phrase } from '../../../../src/operations/doctor/fix.ts';
 import { diagnose, type DoctorReport } from '../../../../src/operations/doctor/index.ts';
 import { fixLines } from '../../../support/advice.ts';
-import { failing, servingNode, withThird } from '../../operations/doctor/causes/scenes.ts';
+import { failing, metrics, servingNode, withThird } from '../../operations/doctor/causes/scenes.ts';
 import { factsOf, up } from '../../operations/doctor/facts.ts';
 import { smallScreen } from '../../operations/doctor/screen-rules.ts';
 
@@ -44,6 +45,39 @@ it('a healthy screen has no mark, even with advice about the release', async () 
   expect(screen).toMatch(/^note +this etcd release/m);
   expect(screen).not.toMatch(/FAIL|WARN/);
 });
+
+it('advice is a note on the screen, in its count, in a pipe and in a table', async () => {
+  const diagnosed = await diagnose(factsOf([up(1, { version: '3.3.15' })]), { checks: ['versions'] }, 0);
+  const report = doctorReport(diagnosed);
+  expect(smallScreen(diagnosed)).toMatch(/^note +this etcd release[^]*^1 note;/m);
+  expect([...report.lines({ hex: false, columns: undefined })].join('\n')).toMatch(/^note +versions[^]*^1 note in /m);
+  expect(report.table({ hex: false, columns: undefined })).toMatchObject({
+    rows: [['versions', 'note', 'm1', expect.anything(), expect.anything()]],
+  });
+});
+
+it.each([80, undefined])(
+  'only --verbose shows the figures of the disk, the load and the network in %s columns',
+  async (columns) => {
+    const histogram = (name: string, labels = '') => [
+      `${name}_bucket{${labels}le="0.002"} 500`,
+      `${name}_bucket{${labels}le="+Inf"} 500`,
+    ];
+    const facts = metrics([
+      ...histogram('etcd_disk_wal_fsync_duration_seconds'),
+      ...histogram('etcd_network_peer_round_trip_time_seconds', 'To="2",'),
+      'etcd_server_slow_apply_total 1',
+      'etcd_mvcc_put_total 700',
+    ])();
+    const report = await diagnose(facts, { checks: ['disk', 'load', 'network'] }, 0);
+    const textIf = (showsAll: boolean): string =>
+      [...doctorReport(report, { showsAll }).lines({ hex: false, columns })].join('\n');
+    expect(textIf(true)).toMatch(/disk +m1: 99% of 500 syncs of the log took at most 2 ms/);
+    expect(textIf(true)).toMatch(/load +m1: 1 of 700 requests were slow/);
+    expect(textIf(true)).toMatch(/network +m1: 99% of 500 round trips to m2 took at most 2 ms/);
+    expect(textIf(false)).not.toContain('99%');
+  },
+);
 
 it('failures with one cure share one fix, and take the room of the routine evidence', async () => {
   const screen = await screenWith(failures(19));

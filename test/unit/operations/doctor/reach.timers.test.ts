@@ -108,9 +108,12 @@ describe('a voter that is connected, but gives this client no answer', () => {
     expect(badVerdict(report, undefined)).toBe('one more failure would lose the quorum: m3 does not catch up');
   });
 
-  it('doctor fails such a voter if its client port accepts the connection', async () => {
-    expect((await membersCheck([9000], '', { c3: { kind: 'hangs', error: 'no answer in time' } })).isOk).toBe(false);
-  });
+  it.each([[[9000]], [[5, 9000]]])(
+    'doctor fails such a voter if its client port accepts the connection: %j',
+    async (reached) => {
+      expect((await membersCheck(reached, '', { c3: { kind: 'hangs', error: 'no answer in time' } })).isOk).toBe(false);
+    },
+  );
 });
 
 it('doctor logs in again if a balancer has passed the login to a member that is cut off', async () => {

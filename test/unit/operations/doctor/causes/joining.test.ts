@@ -73,6 +73,13 @@ describeCause('foreign-data', {
 describeCause('data-lost', {
   reports: {
     'an empty directory of a member that has run before': [stoppedNode({ data: emptyData }), fails('m1')],
+    'an empty directory of a member that the list has under a host name': [
+      stoppedNode({
+        data: emptyData,
+        ...peersList([memberOf(1, { peerURLs: ['https://m1.example:2380'] }), ...three.slice(1)]),
+      }),
+      { ...fails('m1'), fix: expect.stringContaining('member replace 1 ') },
+    ],
     'a new log of a member that has run before': [stoppedNode({ data: logOf(0n, { isBlank: true }) }), fails('m1')],
     'a file of the log that was deleted while etcd ran': [
       servingNode({ data: dataOf(0n, { missingLogFiles: () => ['0-0.wal'] }) }),
