@@ -148,11 +148,12 @@ export class Operator {
 
   /** Takes the steps that `doctor` prints on a host which has come back with its old data. */
   async bringBack(node: Node, survivor: Node): Promise<void> {
-    const fix = fixOn(await this.doctor(node, '--local'));
-    expect(fix).toMatch(/^on \w+: if that cluster is the right one, stop etcd/);
+    expect(fixOn(await this.doctor(node, '--local'))).toMatch(/keep it stopped.*choose the side to keep/);
     await node.host.stop();
-    const [moveData = 'false', add = 'false'] = [...fix.matchAll(/`([^`]+)`/g)].map(([, command]) => command);
-    await this.type(node, moveData);
+    const { commands = [] } = stepsIn(await this.type(node, 'etcdctl help recovery'))[6] ?? {};
+    await this.type(node, commands.find((command) => command.includes('/member.old-')) ?? 'false');
+    const fix = fixOn(await this.doctor(node, '--local', `--only-endpoints=${survivor.host.clientUrl}`));
+    const add = printedCommands(fix).find((command) => command.includes('member add')) ?? 'false';
     // etcd refuses a new member for some seconds after another member has connected.
     await eventually(() => this.type(node, add));
     node.start(editsIn(fix));

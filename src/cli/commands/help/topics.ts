@@ -133,6 +133,9 @@ ${paragraph('6. ', `if you have left members out, ${BRING_BACK}:`)}
 
      ${bringBackCommand()}
 
+   The restore has begun another history, so doctor first lets you save the host's old data, and choose.
+   To keep the restored cluster, follow steps a to c below.
+
    ${wrapAdvice(adviser.spans(newHost), PAGE_WIDTH - 3).join('\n   ')}
 
 Writes that the chosen member had not received are lost. The revision is raised by 1000000000 or more, and all
