@@ -91,6 +91,11 @@ it.each([
     ['aside', 'kept aside', 'choice', 'start'],
   ],
   ['has a database and no log', stoppedNode({ data: withoutLog }), ['aside', 'kept aside', 'choice', 'choice']],
+  [
+    'was added, and has an old database without a log',
+    stoppedNode({ data: withoutLog, ...peersList(restoredList) }),
+    ['aside', 'choice', 'choice', 'choice'],
+  ],
   ['has the ID of another cluster', stoppedNode({ data: dataOf(8n) }), ['aside', 'choice', 'choice', 'choice']],
   ['was left out of a restore', stoppedNode(peersList(restoredList)), ['aside', 'choice', 'choice', 'choice']],
 ])('the answer about its history decides the fix for a member that %s', async (_, scene, expected) => {

@@ -3,6 +3,7 @@ import type { Member } from '../../../../protocol/wire/index.ts';
 import { classified, type Facts } from '../facts.ts';
 import { histories } from '../histories.ts';
 import { haveSameItems, isLocalhost } from '../urls.ts';
+import { localHistory } from './history.ts';
 import { claimedEntry, hasStarted } from './identity.ts';
 import {
   initialCluster,
@@ -68,7 +69,7 @@ async function classify(situation: Situation, facts: Facts): Promise<MembershipF
   const { own, stored } = situation;
   if (hasAddressOfOther(situation)) return [];
   if (own !== undefined) return [...replacedData(situation, own), ...ownCluster(situation, own)];
-  if (stored?.kind === 'empty') return isDataHidden(situation) ? [] : withoutData(situation);
+  if (stored?.kind === 'empty') return isDataHidden(situation) ? [] : withoutData(situation, facts);
   return stored?.kind === 'member' ? withData(situation, stored, facts) : [];
 }
 
@@ -124,12 +125,14 @@ async function withData(situation: Situation, stored: StoredMember, facts: Facts
  * Checks a member that has no write-ahead log. etcd then starts from its `--initial-*` flags, and compares them with
  * the member list of the other members.
  */
-async function withoutData(situation: Situation): Promise<MembershipFault[]> {
+async function withoutData(situation: Situation, facts: Facts): Promise<MembershipFault[]> {
   const { other, node } = situation;
   if (other === undefined) return ownEntry(situation);
   const entry = claimedEntry(situation.peerUrls, other.members);
   if (entry === undefined) return [{ kind: 'not-added', other, entry }];
-  if (hasStarted(entry)) return [{ kind: 'data-lost', other, entry }];
+  // etcd would join with a database that has lost its log, and skip as many entries as that database has applied.
+  if (hasStarted(entry) || (await localHistory(facts)).answer !== 'no-data')
+    return [{ kind: 'data-lost', other, entry }];
   // Only a member that was added later has no name in the member list. A founding member has its name from the
   // beginning, and may correctly start late with `--initial-cluster-state=new`.
   if (entry.name === '' && valueOf(node.settings, 'initial-cluster-state') === 'new')
