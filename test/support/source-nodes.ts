@@ -1,16 +1,10 @@
 /** Reads the source as syntax trees, for the checks of printed commands. */
 import { readdirSync, readFileSync } from 'node:fs';
-import ts from 'typescript';
+import { posix } from 'node:path';
+import * as ts from 'typescript/ast';
+import { compiler, descendantsOf, parseSource } from '../../tools/syntax.ts';
 
-export function parse(path: string, text: string): ts.Node[] {
-  const nodes: ts.Node[] = [];
-  const visit = (node: ts.Node): void => {
-    nodes.push(node);
-    node.forEachChild(visit);
-  };
-  visit(ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true));
-  return nodes;
-}
+export const parse = (path: string, text: string): ts.Node[] => descendantsOf(parseSource(path, text));
 
 /** Returns all nodes of the source files whose text matches. */
 export const sourceNodes = (filter: RegExp): ts.Node[] =>
@@ -20,7 +14,11 @@ export const sourceNodes = (filter: RegExp): ts.Node[] =>
     .filter(([, text]) => filter.test(text))
     .flatMap(([path, text]) => parse(path, text));
 
-export const placeOf = (node: ts.Node): string => `${node.getSourceFile().fileName}: ${node.getText().slice(0, 120)}`;
+/** Returns the path of a node's file, from the project's root. */
+export const pathOf = (node: ts.Node): string =>
+  posix.relative(compiler().getCurrentDirectory(), node.getSourceFile().fileName);
+
+export const placeOf = (node: ts.Node): string => `${pathOf(node)}: ${node.getText().slice(0, 120)}`;
 
 /** Whether a node is a template with the tag `etcdctl`, `etcdctlAt(…)` or `etcdutl`. */
 export const isBuilt = (node: ts.Node): node is ts.TaggedTemplateExpression =>

@@ -1,8 +1,9 @@
 // Writes the library's type declarations, for its entry points and every file that they import.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import ts from 'typescript';
+import * as ts from 'typescript/ast';
 import { root } from '../project.ts';
+import { compiler, descendantsOf, parseSource } from '../syntax.ts';
 
 /** @param outdir the output directory, which gets the same layout as src/ */
 export function writeDeclarations(entryPoints: readonly string[], outdir: string): void {
@@ -23,22 +24,24 @@ const withExtension = (path: string, extension: string): string => path.slice(0,
 
 /** Needs only the file itself, because every export has an explicit type. */
 function declarationsOf(path: string): ts.SourceFile {
-  const { outputText, diagnostics } = ts.transpileDeclaration(readFileSync(path, 'utf8'), {
+  const { outputText, diagnostics } = compiler().transpileDeclaration(readFileSync(path, 'utf8'), {
     fileName: path,
     reportDiagnostics: true,
-    compilerOptions: { isolatedDeclarations: true, declaration: true, target: ts.ScriptTarget.Latest },
+    compilerOptions: { isolatedDeclarations: true, declaration: true },
   });
   const [problem] = diagnostics ?? [];
-  if (problem) throw new Error(`${path}: ${ts.flattenDiagnosticMessageText(problem.messageText, '\n')}`);
-  return ts.createSourceFile(withExtension(path, '.d.ts'), outputText, ts.ScriptTarget.Latest, true);
+  if (problem) throw new Error(`${path}: ${problem.text}`);
+  return parseSource(withExtension(path, '.d.ts'), outputText);
 }
 
 function mapRelativeImports(file: ts.SourceFile, map: (specifier: string) => string): string {
-  const visit = (node: ts.Node): ts.Node =>
-    isModuleSpecifier(node) && node.text.startsWith('.')
-      ? ts.factory.createStringLiteral(map(node.text), true)
-      : ts.visitEachChild(node, visit, undefined);
-  return ts.createPrinter().printFile(ts.visitEachChild(file, visit, undefined));
+  return descendantsOf(file)
+    .filter(isModuleSpecifier)
+    .filter(({ text }) => text.startsWith('.'))
+    .reduceRight(
+      (text, node) => `${text.slice(0, node.getStart())}'${map(node.text)}'${text.slice(node.end)}`,
+      file.text,
+    );
 }
 
 const isModuleSpecifier = (node: ts.Node): node is ts.StringLiteral =>

@@ -1,4 +1,5 @@
-import ts from 'typescript';
+import * as ts from 'typescript/ast';
+import { parseSource } from '../syntax.ts';
 
 const IMPORT = 'import { rawTextBytes } from "../../../../base/index.ts";';
 const WRITER = 'new BinaryWriter()';
@@ -13,7 +14,7 @@ const MAX_DEPTH = 1000;
  * takes as long as the rest of the decoding. And messages may be nested more deeply.
  */
 export function adaptCodec(source: string): string {
-  const file = ts.createSourceFile('codec.ts', source, ts.ScriptTarget.Latest, true);
+  const file = parseSource('codec.ts', source);
   const edits: { start: number; end: number; text: string }[] = [];
   const replace = (node: ts.Node, text: string): void =>
     void edits.push({ start: node.getStart(), end: node.end, text });

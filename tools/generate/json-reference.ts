@@ -4,8 +4,9 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import ts from 'typescript';
+import * as ts from 'typescript/ast';
 import { root } from '../project.ts';
+import { parseSource } from '../syntax.ts';
 
 const FOLDER = join(root, 'src/cli/printers/documents');
 const TABLE = /^(<!-- fields of (\w+) -->\n).*?(<!-- end -->)$/gms;
@@ -48,9 +49,7 @@ export function withJsonTables(page: string): string {
 
 function readInterfaces(): Documents['interfaces'] {
   const declarations = readdirSync(FOLDER).flatMap((file) =>
-    ts
-      .createSourceFile(file, readFileSync(join(FOLDER, file), 'utf8'), ts.ScriptTarget.Latest, true)
-      .statements.filter(ts.isInterfaceDeclaration),
+    parseSource(file, readFileSync(join(FOLDER, file), 'utf8')).statements.filter(ts.isInterfaceDeclaration),
   );
   const interfaces = new Map(declarations.map((declaration) => [declaration.name.text, declaration]));
   if (interfaces.size < declarations.length) throw new Error(`two interfaces in ${FOLDER} have the same name`);
@@ -67,13 +66,13 @@ function rowsOf(name: string, path: string, documents: Documents): string {
       ? rowsOf(base.getText(), path, documents)
       : `| \`${path}*\` | | The fields of ${link(heading)}. |\n`;
   });
-  const own = declaration.members.filter(ts.isPropertySignature).map((field) => {
+  const own = declaration.members.filter(ts.isPropertySignatureDeclaration).map((field) => {
     const meaning = ts.getTextOfJSDocComment(ts.getJSDocCommentsAndTags(field)[0]?.comment);
     const fieldPath = path + field.name.getText();
     if (meaning === undefined || field.type === undefined)
       throw new Error(`${name}: ${fieldPath} needs a type and a comment`);
     const { text, rows } = describe(field.type, fieldPath, documents);
-    const mark = field.questionToken === undefined ? '' : '?';
+    const mark = field.postfixToken === undefined ? '' : '?';
     return `| \`${fieldPath}${mark}\` | ${text} | ${meaning.replaceAll('\n', ' ')} |\n${rows}`;
   });
   return [...inherited, ...own].join('');

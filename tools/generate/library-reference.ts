@@ -4,9 +4,10 @@
  */
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import ts from 'typescript';
+import * as ts from 'typescript/ast';
 import { root } from '../project.ts';
 import { code, fenced, inline, table } from './markdown.ts';
+import { parseSource } from '../syntax.ts';
 
 const ENTRY_POINTS = {
   'The client': 'src/library/index.ts',
@@ -32,8 +33,7 @@ type Member = ts.TypeElement | ts.ClassElement;
 const sources = new Map<string, ts.SourceFile>();
 
 function sourceOf(path: string): ts.SourceFile {
-  const source =
-    sources.get(path) ?? ts.createSourceFile(path, readFileSync(path, 'utf8'), ts.ScriptTarget.Latest, true);
+  const source = sources.get(path) ?? parseSource(path, readFileSync(path, 'utf8'));
   sources.set(path, source);
   return source;
 }
@@ -58,7 +58,7 @@ function linksOf(statement: ts.Statement): { name: string; original: string; fro
   if (!ts.isImportDeclaration(statement) && !ts.isExportDeclaration(statement)) return [];
   const names = ts.isImportDeclaration(statement) ? statement.importClause?.namedBindings : statement.exportClause;
   const from = statement.moduleSpecifier?.getText().slice(1, -1) ?? '';
-  const elements = names && 'elements' in names ? [...names.elements] : [];
+  const elements = names && (ts.isNamedImports(names) || ts.isNamedExports(names)) ? [...names.elements] : [];
   return elements.map(({ name, propertyName = name }) => ({ name: name.text, original: propertyName.text, from }));
 }
 
@@ -92,7 +92,7 @@ function typeNamesIn(node: ts.Node): string[] {
   if (ts.isPropertyDeclaration(node) && isHiddenField(node)) return [];
   const isBase = ts.isExpressionWithTypeArguments(node);
   const names = ts.isTypeReferenceNode(node) ? [node.typeName.getText()] : isBase ? [node.expression.getText()] : [];
-  ts.forEachChild(node, (child) => void names.push(...typeNamesIn(child)));
+  node.forEachChild((child) => void names.push(...typeNamesIn(child)));
   return names;
 }
 
@@ -127,9 +127,9 @@ function describe(first: Declaration, overloads: readonly Declaration[]): string
   ].join('\n\n');
 }
 
-const nameOf = (member: Member): string => member.name?.getText() ?? '';
-const isProperty = (member: Member): member is ts.PropertySignature | ts.PropertyDeclaration =>
-  ts.isPropertySignature(member) || ts.isPropertyDeclaration(member);
+const nameOf = (node: ts.Node): string => ts.getNameOfDeclaration(node as ts.Declaration)?.getText() ?? '';
+const isProperty = (member: Member): member is ts.PropertySignatureDeclaration | ts.PropertyDeclaration =>
+  ts.isPropertySignatureDeclaration(member) || ts.isPropertyDeclaration(member);
 const isHiddenField = (member: Member): boolean => isProperty(member) && hasTag(member, 'hidden');
 const isOverride = (member: Member): boolean => member.getText().startsWith('override ');
 
@@ -146,7 +146,7 @@ function propertyTable(owner: string, members: readonly Member[]): string[] {
   ];
 }
 
-function serviceRow(service: ts.PropertySignature | ts.PropertyDeclaration): string[] {
+function serviceRow(service: ts.PropertySignatureDeclaration | ts.PropertyDeclaration): string[] {
   const methods = service.type && ts.isTypeLiteralNode(service.type) ? [...service.type.members] : [];
   return [code(nameOf(service)), methods.map((method) => code(nameOf(method))).join(', ')];
 }
@@ -160,7 +160,7 @@ function propertyRows(owner: string, path: string, members: readonly Member[]): 
     const written = property.type?.getText() ?? '';
     const type = oneLine(nested ? written.replace(nested.getText(), 'object') : written);
     const comment = commentOf(property, `${owner}.${name}`).replaceAll('\n', ' ');
-    const isOptional = property.questionToken !== undefined;
+    const isOptional = property.postfixToken !== undefined;
     const shown = isOptional ? type.replace(/ \| undefined$/, '').replace(/^\((\(.*)\)$/, '$1') : type;
     const isOption = owner.endsWith('Options');
     const [sentence = '', stated] =
@@ -186,7 +186,7 @@ const keepLinks = (text: string): string => text.replaceAll(/\\(?=\[[^\]]+\]\()/
 
 function nestedLiteral(type: ts.Node | undefined): ts.TypeLiteralNode | undefined {
   if (type === undefined || ts.isFunctionTypeNode(type)) return undefined;
-  return ts.isTypeLiteralNode(type) ? type : ts.forEachChild(type, nestedLiteral);
+  return ts.isTypeLiteralNode(type) ? type : type.forEachChild(nestedLiteral);
 }
 
 /** Describes a function or method. Overloads that exist only for the type checker are marked `@hidden`. */
@@ -216,7 +216,7 @@ function tagText(tag: ts.JSDocTag): string[] {
 function signatureOf(node: Declaration | Member): string {
   const call = ts.isVariableDeclaration(node) ? node.initializer : node;
   if (call === undefined || !ts.isFunctionLike(call))
-    return `${node.name?.getText()}: ${'type' in node ? node.type?.getText() : ''}`;
+    return `${nameOf(node)}: ${'type' in node ? node.type?.getText() : ''}`;
   const generics = call.typeParameters?.map((each) => each.getText()).join(', ');
   const parameters = call.parameters.map((each) => {
     const name = ts.isIdentifier(each.name) ? each.name.text : 'options';
@@ -224,7 +224,7 @@ function signatureOf(node: Declaration | Member): string {
     return `${each.dotDotDotToken ? '...' : ''}${name}${isOptional ? '?' : ''}: ${each.type?.getText()}`;
   });
   return oneLine(
-    `${node.name?.getText() ?? ''}${generics ? `<${generics}>` : ''}(${parameters.join(', ')}): ${call.type?.getText()}`,
+    `${nameOf(node)}${generics ? `<${generics}>` : ''}(${parameters.join(', ')}): ${call.type?.getText()}`,
   );
 }
 

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import ts from 'typescript';
+import * as ts from 'typescript/ast';
+import { parseSource } from '../syntax.ts';
 
 interface SampleOptions {
   readonly seed: number;
@@ -14,7 +15,7 @@ interface SampleOptions {
  * members, which gives a mutant of a long block the same chance as a mutant of an operator.
  */
 export function sampleOf(path: string, text: string, { seed, share }: SampleOptions): string[] {
-  const file = ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true);
+  const file = parseSource(path, text);
   const placeOf = (position: number): string => {
     const { line, character } = file.getLineAndCharacterOfPosition(position);
     return `${line + 1}:${character}`;

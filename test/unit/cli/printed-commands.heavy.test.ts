@@ -1,6 +1,6 @@
 /** Finds the commands that messages suggest in the source code, and checks them against the command tree. */
 import { readFileSync } from 'node:fs';
-import ts from 'typescript';
+import * as ts from 'typescript/ast';
 import { describe, expect, it } from 'vitest';
 import { etcdctlAt } from '../../../src/base/index.ts';
 import { etcdutlTree } from '../../../src/cli/etcdutl-tree.ts';
@@ -10,7 +10,7 @@ import { findCommand } from '../../../src/cli/program/program.ts';
 import { COMMAND_KINDS_FILE, commandKindsText } from '../../../tools/generate/command-kinds.ts';
 import { textOf } from '../../support/advice.ts';
 import { allCommands } from '../../support/command-tree.ts';
-import { isBuilt, parse, placeOf, sourceNodes } from '../../support/source-nodes.ts';
+import { isBuilt, parse, pathOf, placeOf, sourceNodes } from '../../support/source-nodes.ts';
 
 const nodes = sourceNodes(/etcd[cu]tl|--[a-z]/);
 
@@ -18,7 +18,9 @@ const nodes = sourceNodes(/etcd[cu]tl|--[a-z]/);
 function wordsOf({ template }: ts.TaggedTemplateExpression): string[] {
   const valueText = (value: ts.Expression): string =>
     ts.isObjectLiteralExpression(value)
-      ? value.properties.map(({ name }) => (name ? `--${flagName(name.getText())}=1` : '')).join(' ')
+      ? value.properties
+          .map((field) => (ts.isSpreadAssignment(field) ? '' : `--${flagName(field.name.getText())}=1`))
+          .join(' ')
       : '1';
   const text = ts.isTemplateExpression(template)
     ? template.head.text + template.templateSpans.map((span) => valueText(span.expression) + span.literal.text).join('')
@@ -44,7 +46,7 @@ async function problems(among: readonly ts.Node[]): Promise<string[]> {
 /** Help texts are exempt because they refer to no particular cluster, and so is the command builder itself. */
 const isExempt = (node: ts.Node): boolean =>
   /^src\/(base\/advice\/(printed-command|printed-chain|render)|cli\/(connection\/globals|program\/go-commands|commands\/help\/topics)\.ts)/.test(
-    node.getSourceFile().fileName,
+    pathOf(node),
   ) ||
   ts.findAncestor(node, (each) => ts.isPropertyAssignment(each) && /^(examples|long)$/.test(each.name.getText())) !==
     undefined;

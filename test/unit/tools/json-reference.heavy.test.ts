@@ -1,11 +1,11 @@
 /** docs/reference/json.md and its generator. test/integration/cli/json-reference.test.ts compares the page with real output. */
 import { readFileSync } from 'node:fs';
-import ts from 'typescript';
+import * as ts from 'typescript/ast';
 import { expect, it } from 'vitest';
 import { connectionFlags } from '../../../src/cli/connection/contexts/connection.ts';
 import { flagName } from '../../../src/cli/flags/index.ts';
 import { withJsonTables } from '../../../tools/generate/json-reference.ts';
-import { placeOf, sourceNodes } from '../../support/source-nodes.ts';
+import { pathOf, placeOf, sourceNodes } from '../../support/source-nodes.ts';
 
 const page = readFileSync('docs/reference/json.md', 'utf8');
 
@@ -32,7 +32,7 @@ it('docs/reference/json.md lists each setting of a context', () => {
 it("our own reports name each field of an object, so that the type checker compares it with the manual's types", () => {
   const calls = sourceNodes(/\b(jsonObject|structOf)[<(]/)
     .filter(ts.isCallExpression)
-    .filter((call) => call.getSourceFile().fileName.startsWith('src/cli/command'));
+    .filter((call) => pathOf(call).startsWith('src/cli/command'));
   const isUnchecked = ({ expression, arguments: [fields] }: ts.CallExpression): boolean =>
     fields !== undefined &&
     ts.isObjectLiteralExpression(fields) &&

@@ -1,10 +1,10 @@
 /** Finds the templates in the source that an alias can break: chains, pipes, and commands with their own endpoints. */
-import ts from 'typescript';
+import * as ts from 'typescript/ast';
 import { etcdctlAt, type PrintedFlags } from '../../../../src/base/index.ts';
 import { textOf } from '../../../support/advice.ts';
-import { isBuilt, placeOf } from '../../../support/source-nodes.ts';
+import { isBuilt, pathOf, placeOf } from '../../../support/source-nodes.ts';
 
-const fileOf = (node: ts.Node): string => node.getSourceFile().fileName.replace(/^src\//, '');
+const fileOf = (node: ts.Node): string => pathOf(node).replace(/^src\//, '');
 
 /** These files hold the builder, whole shell scripts, or text that is no command. */
 const NO_TEMPLATES =
