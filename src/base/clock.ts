@@ -1,4 +1,4 @@
-import { MAX_TIMER_MS } from './deadline.ts';
+import { Timer } from './waiting/timer.ts';
 
 /** Work that a timer does again and again, at a fixed interval. */
 export interface Repetition {
@@ -51,13 +51,7 @@ export const systemClock: Clock = {
   },
   wallMs: () => Date.now(),
   after: (delayMs, callback) => {
-    let timer: NodeJS.Timeout;
-    const start = (leftMs: number): void => {
-      const next = leftMs > MAX_TIMER_MS ? () => start(leftMs - MAX_TIMER_MS) : callback;
-      timer = setTimeout(next, Math.min(leftMs, MAX_TIMER_MS));
-      timer.unref();
-    };
-    start(delayMs);
-    return () => clearTimeout(timer);
+    const timer = new Timer(delayMs, callback).unref();
+    return () => timer.cancel();
   },
 };

@@ -1,6 +1,3 @@
-/** The longest delay that setTimeout accepts, about 25 days. With a longer delay, the timer fires immediately. */
-export const MAX_TIMER_MS = 2_147_483_647;
-
 /** The flag that has set a deadline, so that a hint can name it. No flag changes a `fixed` deadline. */
 export type DeadlineSource = 'command-timeout' | 'dial-timeout' | 'wait' | 'fixed';
 

@@ -1,5 +1,5 @@
 import { asMessage, type Detail, type Message } from './advice/message.ts';
-import { isError } from './text-error.ts';
+import { isError, workError } from './text-error.ts';
 
 export interface ExplainedOptions {
   readonly details?: readonly Detail[] | undefined;
@@ -12,13 +12,14 @@ export class ExplainedError extends Error {
   readonly details: readonly Message[];
 
   constructor(message: string, { details = [], cause }: ExplainedOptions = {}) {
-    super(message, cause === undefined ? undefined : { cause });
+    super(message, cause === undefined ? undefined : { cause: workError(cause) });
     this.details = details.map(asMessage);
   }
 }
 
 /** Returns the details of any thrown value. An error of another class has the details of its cause. */
-export function detailsOf(error: unknown): readonly Message[] {
+export function detailsOf(thrown: unknown): readonly Message[] {
+  const error = workError(thrown);
   if (error instanceof ExplainedError) return error.details;
   return isError(error) ? detailsOf(error.cause) : [];
 }

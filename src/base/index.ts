@@ -19,7 +19,7 @@ export {
 export type { CancelSignal } from './cancel-signal.ts';
 export { type Clock, type Repetition, secondsSince, systemClock } from './clock.ts';
 export { closingQuote } from './closing-quote.ts';
-export { Deadline, type DeadlineSource, MAX_TIMER_MS } from './deadline.ts';
+export { Deadline, type DeadlineSource } from './deadline.ts';
 export { type DerElement, parseDer } from './der.ts';
 export {
   allKeys,
@@ -70,7 +70,7 @@ export {
   readLimitedFile,
 } from './limited-input.ts';
 export { type LogEvent, logOf, type LogSink, type LogValue } from './log-event.ts';
-export { fileError, isPresent, systemPath } from './files/system-files.ts';
+export { closing, fileError, isPresent, systemPath } from './files/system-files.ts';
 export { numberOf } from './number-of.ts';
 export { partitionPoint } from './partition-point.ts';
 export { escapeControls, printable, unprintable } from './printable.ts';
@@ -113,9 +113,12 @@ export {
   systemScript,
 } from './advice/printed-command.ts';
 export { flagWord, isPowerShell, powerShellQuote, shellQuote, shellWord } from './advice/shell-quote.ts';
-export { childController, sharedSignal } from './signals.ts';
+export { onRelease, type Releasable } from './release.ts';
+export { childController, onAbort, sharedSignal } from './signals.ts';
+export { Timer } from './waiting/timer.ts';
+export { nextTurn, sleep, whenAborted, withinLimits } from './waiting/wait.ts';
 export { formatSize, parseSize } from './go/si-size.ts';
-export { codeOf, isAggregateError, isError, messageOf, TextError } from './text-error.ts';
+export { asError, codeOf, isAggregateError, isError, messageOf, TextError, workError } from './text-error.ts';
 export { timeInName } from './files/time-in-name.ts';
 export { utf8Decode, utf8DecodeStrict, utf8Encode } from './utf8.ts';
 export { hasRawBytes, rawText, rawTextBytes } from './raw-text.ts';

@@ -1,6 +1,7 @@
 /** Reads input from users up to a limit, which is checked while reading. docs/reference/limits.md lists the limits. */
-import { closeSync, openSync, readSync } from 'node:fs';
+import { openSync, readSync } from 'node:fs';
 import { concatBytes } from './bytes.ts';
+import { closing } from './files/system-files.ts';
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
@@ -120,18 +121,15 @@ export async function peek(
  */
 export function readLimitedFile(path: string, limit: InputLimit, descriptor?: number): Buffer {
   const file = descriptor ?? openSync(path, 'r');
-  try {
-    const chunks: Buffer[] = [];
-    const buffer = Buffer.allocUnsafe(64 * KIB);
-    for (let bytes = 0; ;) {
-      const length = readSync(file, buffer, 0, buffer.length, null);
-      if (length === 0) return Buffer.concat(chunks);
-      bytes += length;
-      checkLimit(bytes, limit, path);
-      chunks.push(Buffer.from(buffer.subarray(0, length)));
-    }
-  } finally {
-    if (descriptor === undefined) closeSync(file);
+  using _ownFile = descriptor === undefined ? closing(file) : undefined;
+  const chunks: Buffer[] = [];
+  const buffer = Buffer.allocUnsafe(64 * KIB);
+  for (let bytes = 0; ;) {
+    const length = readSync(file, buffer, 0, buffer.length, null);
+    if (length === 0) return Buffer.concat(chunks);
+    bytes += length;
+    checkLimit(bytes, limit, path);
+    chunks.push(Buffer.from(buffer.subarray(0, length)));
   }
 }
 

@@ -33,6 +33,11 @@ interface ClientErrorDetails {
   readonly cause?: unknown;
 }
 
+interface ClientErrorChanges extends ClientErrorDetails {
+  readonly kind?: ClientErrorKind;
+  readonly message?: string;
+}
+
 /**
  * The error type of the client. `message` is exactly what Go's etcdctl prints after `Error: `, because scripts match on
  * it; the explanations are printed after it.
@@ -63,10 +68,15 @@ export class ClientError extends ExplainedError {
     this.tlsCode = tlsCode;
   }
 
+  /** Returns a copy of the error in which only the given parts differ. */
+  with({ kind = this.kind, message = this.message, ...changes }: ClientErrorChanges): ClientError {
+    const { code, explanations, obstacle, isSilent, tlsCode, cause } = this;
+    return new ClientError(kind, message, { code, explanations, obstacle, isSilent, tlsCode, cause, ...changes });
+  }
+
   /** Returns a new error with another message, and perhaps another kind, but the same code and explanations. */
   wrap(message: string, kind: ClientErrorKind = this.kind): ClientError {
-    const { code, explanations, obstacle, isSilent, tlsCode } = this;
-    return new ClientError(kind, message, { code, explanations, obstacle, isSilent, tlsCode, cause: this });
+    return this.with({ kind, message, cause: this });
   }
 
   /**
@@ -74,12 +84,11 @@ export class ClientError extends ExplainedError {
    * @param isOnlyHint whether to drop the other hints
    */
   withHint(hint: Advice | undefined, isOnlyHint = false): ClientError {
-    const { kind, message, code, explanations, obstacle, isSilent, tlsCode, cause } = this;
+    const { explanations } = this;
     const [first] = explanations;
     if (hint === undefined || first === undefined) return this;
     const hinted = isOnlyHint ? explanations.map((each) => ({ ...each, hint })) : [{ ...first, hint }, ...explanations];
-    const details = { code, explanations: hinted, obstacle, isSilent, tlsCode, cause };
-    return new ClientError(kind, message, details);
+    return this.with({ explanations: hinted });
   }
 
   /** The message and the causes on one line, for a table or a field: `context deadline exceeded: connection refused`. */

@@ -1,5 +1,6 @@
 /** Connects watches and lease renewals to a client. Loaded when the first watch or renewal starts. */
 import { Deadline } from '../base/index.ts';
+import { Semaphore } from '../base/waiting/semaphore.ts';
 import { GrpcError, StatusCode } from '../protocol/grpc/index.ts';
 import type { Init, LeaseKeepAliveResponse, RangeRequest, RangeResponse } from '../protocol/wire/index.ts';
 import { supports } from '../protocol/wire/releases.ts';
@@ -16,7 +17,14 @@ import { isMisconfigured, NEEDS_LEADER } from './retry.ts';
 import { LeaseStream, StreamPool, skippingLargeResponses, WatchStream } from './shared-streams/index.ts';
 import { type StreamKind, StreamRetryPolicy } from './stream-retry-policy.ts';
 import type { StreamSource } from './stream-source.ts';
-import { CreationQueue, Watcher, type WatchStream as SingleWatchStream } from './watch/index.ts';
+import { Watcher, type WatchStream as SingleWatchStream } from './watch/index.ts';
+
+/**
+ * Limits how many watches of a client are being created at once. Without a limit, the probe that checks a slow
+ * connection would queue behind thousands of create requests and time out. The client would then reconnect and recreate
+ * all watches, over and over.
+ */
+const MAX_PENDING_WATCHES = 100;
 
 const VERSION_TIMEOUT_MS = 5000;
 /** How often to check again whether a member has been upgraded to a version that sends progress responses in order. */
@@ -48,7 +56,7 @@ export class LastingStreams {
   readonly #settings: StreamSettings;
   readonly #watches: Opener<SingleWatchStream>;
   readonly #leases: Opener<KeepAliveStream>;
-  readonly #creations = new CreationQueue();
+  readonly #creations = new Semaphore(MAX_PENDING_WATCHES);
   readonly #watchers = new Set<Watcher>();
   #nextVersionRequest = Deadline.after(0);
 

@@ -1,4 +1,4 @@
-import { MAX_TIMER_MS } from '../base/index.ts';
+import { Timer, withinLimits } from '../base/index.ts';
 import { GrpcError, StatusCode } from '../protocol/grpc/index.ts';
 import type { CallBounds } from './api.ts';
 
@@ -11,71 +11,18 @@ export function boundsError({ deadline, signal }: CallBounds): GrpcError | undef
   return undefined;
 }
 
-const waitersByPromise = new WeakMap<Promise<unknown>, Set<() => void>>();
-
-/**
- * Returns the functions that are called when a promise settles. Unlike a callback of `then`, such a function can be
- * removed. A shared promise may be pending for a whole outage, and would otherwise keep every call that has timed out.
- */
-function waitersOf(promise: Promise<unknown>): Set<() => void> {
-  const known = waitersByPromise.get(promise);
-  if (known !== undefined) return known;
-  const waiters = new Set<() => void>();
-  waitersByPromise.set(promise, waiters);
-  const wake = (): void => {
-    waitersByPromise.delete(promise);
-    for (const waiter of waiters) waiter();
-  };
-  promise.then(wake, wake);
-  return waiters;
-}
-
 /**
  * Waits for a promise, but rejects with GrpcError if the deadline passes or the signal fires first. The promise itself
  * is not cancelled, because other callers may share it.
  */
-export function within<T>(promise: Promise<T>, bounds: CallBounds): Promise<T> {
-  const { deadline, signal } = bounds;
-  if (deadline?.isFinite !== true && signal === undefined) return promise;
-  return new Promise((resolve, reject) => {
-    let timer: NodeJS.Timeout | undefined;
-    const waiters = waitersOf(promise);
-    const onSettled = (): void => {
-      settle();
-      promise.then(resolve, reject);
-    };
-    const settle = (): void => {
-      waiters.delete(onSettled);
-      clearTimeout(timer);
-      signal?.removeEventListener('abort', check);
-    };
-    const check = (): void => {
-      const error = boundsError(bounds);
-      if (error === undefined) return arm();
-      settle();
-      reject(error);
-    };
-    const arm = (): void => {
-      if (deadline?.isFinite === true)
-        timer = setTimeout(check, Math.min(Math.ceil(deadline.remainingMs()), MAX_TIMER_MS));
-    };
-    signal?.addEventListener('abort', check);
-    waiters.add(onSettled);
-    check();
-  });
-}
+export const within = <T>(promise: Promise<T>, bounds: CallBounds): Promise<T> =>
+  withinLimits(promise, bounds, () => boundsError(bounds));
 
 /** Sleeps. Rejects with GrpcError if the deadline passes or the signal fires first. */
-export function pause(ms: number, bounds: CallBounds = {}): Promise<void> {
-  let timer: NodeJS.Timeout | undefined;
-  const slept = new Promise<void>((resolve) => {
-    const wait = (leftMs: number): void => {
-      timer =
-        leftMs > MAX_TIMER_MS ? setTimeout(wait, MAX_TIMER_MS, leftMs - MAX_TIMER_MS) : setTimeout(resolve, leftMs);
-    };
-    wait(ms);
-  });
-  return within(slept, bounds).finally(() => clearTimeout(timer));
+export async function pause(ms: number, bounds: CallBounds = {}): Promise<void> {
+  const slept = Promise.withResolvers<void>();
+  using _timer = new Timer(ms, slept.resolve);
+  await within(slept.promise, bounds);
 }
 
 /** Varies a duration by up to 10 % in either direction, so that many clients do not retry at the same moment. */

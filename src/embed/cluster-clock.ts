@@ -1,4 +1,4 @@
-import { type Clock, type Repetition, systemClock } from '../base/index.ts';
+import { type Clock, nextTurn, type Repetition, systemClock } from '../base/index.ts';
 import { VirtualClock } from '../base/virtual-clock.ts';
 import type { ClusterClock } from './api.ts';
 import { StartError } from './options.ts';
@@ -167,7 +167,7 @@ export class EmbeddedClock implements ClusterClock {
   /** Waits until all work in progress is finished: messages between members, responses and writes. */
   async #settle(givesUp = (): boolean => false): Promise<void> {
     for (let turn = 0; turn < QUIET_TURNS && !givesUp(); turn++) {
-      await new Promise((resolve) => setImmediate(resolve));
+      await nextTurn();
       this.#turn += 1;
       if (!this.isQuiet) turn = -1;
     }

@@ -1,3 +1,4 @@
+import { sleep } from '../base/index.ts';
 import type { ClusterEnvironment } from './cluster-environment.ts';
 import { StartError } from './options.ts';
 
@@ -68,7 +69,7 @@ export class ClusterPoller {
       if (result !== undefined) return result;
       if (this.#isOver) throw new StartError('the cluster was stopped');
       if (performance.now() > endMs) throw this.#timeout(failure, timeoutMs);
-      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+      await sleep(POLL_MS);
     }
   }
 

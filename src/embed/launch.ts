@@ -1,5 +1,6 @@
 import { randomBytes, randomInt } from 'node:crypto';
-import { MAX_TIMER_MS, messageOf } from '../base/index.ts';
+import { messageOf, nextTurn, workError } from '../base/index.ts';
+import { withTimeLimit } from '../base/waiting/wait.ts';
 import type { EtcdPki } from '../server/pki/index.ts';
 import { message } from '../server/raft/index.ts';
 import { ClusterEnvironment } from './cluster-environment.ts';
@@ -41,7 +42,7 @@ async function electFirst(
       sinceMs = performance.now();
       network.at(next.id)?.receiver.message(message('MsgTimeoutNow', { to: next.id, from: next.id }));
     }
-    await new Promise((resolve) => setImmediate(resolve));
+    await nextTurn();
   }
 }
 
@@ -95,22 +96,21 @@ export async function launch(options: ClusterOptions, deps: LaunchDeps): Promise
   const cluster = new EmbeddedCluster({ environment, nodes, tls: tls?.client, openEtcd3, firstKeys: entries });
   const obstacle = (): string =>
     cluster.leader !== undefined && entries.length > 0 ? 'the keys of data are not yet written' : 'there is no leader';
-  const deadline = startDeadline(settings.startTimeoutMs, obstacle);
+  const { startTimeoutMs } = settings;
+  const timeout = (): StartError => new StartError(`${obstacle()} after ${startTimeoutMs} ms`);
+  let isOver = false;
   try {
-    await Promise.race([
-      bringUp(cluster, { environment, nodes, settings, signal, isOver: () => deadline.signal.aborted }),
-      deadline.passed,
-    ]);
+    await withTimeLimit(startTimeoutMs, timeout, () =>
+      bringUp(cluster, { environment, nodes, settings, signal, isOver: () => isOver }),
+    );
     return cluster;
   } catch (error) {
     const text = `the cluster did not start: ${messageOf(error)}`;
     // A timeout error has no cause, so attach the members' log, which may explain it.
-    const cause = error instanceof StartError ? (error.cause ?? environment.log.asCause()) : error;
-    deadline.abort();
+    const cause = error instanceof StartError ? (error.cause ?? environment.log.asCause()) : workError(error);
+    isOver = true;
     await cluster.stop().catch(() => undefined);
     throw new StartError(text, { cause });
-  } finally {
-    deadline.clear();
   }
 }
 
@@ -129,7 +129,7 @@ async function bringUp(cluster: EmbeddedCluster, start: Start): Promise<void> {
   await electFirst(nodes, environment, isOver);
   await Promise.all(nodes.flatMap(({ running }) => running?.whenReady ?? []));
   // On a busy machine, an election can interrupt the start.
-  while (!isOver() && cluster.leader === undefined) await new Promise((resolve) => setImmediate(resolve));
+  while (!isOver() && cluster.leader === undefined) await nextTurn();
   await untilAllApplied(nodes, cluster.leader?.running?.appliedIndex ?? 0n, isOver);
   const { rootPassword } = settings;
   const password = rootPassword === '' ? randomBytes(PASSWORD_BYTES).toString('base64url') : rootPassword;
@@ -142,7 +142,7 @@ async function bringUp(cluster: EmbeddedCluster, start: Start): Promise<void> {
  */
 async function untilAllApplied(nodes: readonly ClusterNode[], index: bigint, isOver: () => boolean): Promise<void> {
   const isBehind = ({ running }: ClusterNode): boolean => running !== undefined && running.appliedIndex < index;
-  while (!isOver() && nodes.some(isBehind)) await new Promise((resolve) => setImmediate(resolve));
+  while (!isOver() && nodes.some(isBehind)) await nextTurn();
 }
 
 /** Opens all listeners, or none if one fails. */
@@ -153,27 +153,6 @@ async function listenAll(nodes: readonly ClusterNode[]): Promise<(readonly [Clus
   if (failure === undefined) return listening;
   await Promise.all(listening.map(([, process]) => process.kill()));
   throw failure.reason;
-}
-
-interface StartDeadline {
-  readonly signal: AbortSignal;
-  /** Rejects when the start timeout expires. */
-  readonly passed: Promise<never>;
-  abort(): void;
-  clear(): void;
-}
-
-function startDeadline(timeoutMs: number, obstacle: () => string): StartDeadline {
-  const controller = new AbortController();
-  let timer: NodeJS.Timeout | undefined;
-  const passed = new Promise<never>((_, reject) => {
-    timer = setTimeout(
-      () => reject(new StartError(`${obstacle()} after ${timeoutMs} ms`)),
-      Math.min(timeoutMs, MAX_TIMER_MS),
-    );
-  });
-  passed.catch(() => undefined);
-  return { signal: controller.signal, passed, abort: () => controller.abort(), clear: () => clearTimeout(timer) };
 }
 
 async function newPki({ listen }: Settings): Promise<EtcdPki> {

@@ -1,4 +1,4 @@
-import { oneAtATime } from '../base/index.ts';
+import { nextTurn, oneAtATime } from '../base/index.ts';
 import type { Channel } from '../protocol/grpc/index.ts';
 import type { Member } from '../server/member/index.ts';
 import type { ClusterMember } from './api.ts';
@@ -207,6 +207,6 @@ export class ClusterNode implements ClusterMember {
  * sockets, which always happens between two `setImmediate` callbacks.
  */
 async function letClientsSeeClose(): Promise<void> {
-  await new Promise((resolve) => setImmediate(resolve));
-  await new Promise((resolve) => setImmediate(resolve));
+  await nextTurn();
+  await nextTurn();
 }

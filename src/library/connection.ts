@@ -1,4 +1,4 @@
-import { childController, Deadline, MAX_TIMER_MS, rawText, sharedSignal } from '../base/index.ts';
+import { childController, Deadline, rawText, sharedSignal, Timer } from '../base/index.ts';
 import { type CallBounds, type Client, within } from '../client/index.ts';
 import { EtcdError, isOutage, reportError, runCallback, toEtcdError } from './errors.ts';
 import type { CallOptions, ConnectionState } from './options.ts';
@@ -33,7 +33,7 @@ export class Connection {
   readonly #closed = new AbortController();
   readonly #onState: ((state: ConnectionState) => void) | undefined;
   #reportedState: string;
-  #syncTimer: NodeJS.Timeout | undefined;
+  #syncTimer: Timer | undefined;
 
   constructor(client: Client, timeoutMs: number, onState?: (state: ConnectionState) => void) {
     this.client = client;
@@ -76,8 +76,8 @@ export class Connection {
       if (refusal !== lastRefusal && !this.closed.aborted) reportError(error);
     }
     if (this.closed.aborted) return;
-    const next = (): void => void this.syncEndpoints(intervalMs, refusal);
-    this.#syncTimer = setTimeout(next, Math.min(intervalMs, MAX_TIMER_MS)).unref();
+
+    this.#syncTimer = new Timer(intervalMs, () => void this.syncEndpoints(intervalMs, refusal)).unref();
   }
 
   get closed(): AbortSignal {
@@ -158,7 +158,7 @@ export class Connection {
   }
 
   close(): void {
-    clearTimeout(this.#syncTimer);
+    this.#syncTimer?.cancel();
     this.client.close();
     this.#closed.abort(new EtcdError('unavailable', 'the client is closed'));
   }

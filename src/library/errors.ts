@@ -1,4 +1,4 @@
-import { isError } from '../base/index.ts';
+import { asError, isError, workError } from '../base/index.ts';
 import { ConcurrencyError } from '../client/concurrency/index.ts';
 import { ClientError, hasReason } from '../client/index.ts';
 import { mayHaveBeenApplied } from '../client/outcome.ts';
@@ -69,7 +69,7 @@ function warn(error: Error): void {
 
 /** Reports a background failure to `onError`, or as a process warning. */
 export function reportError(failure: unknown, onError?: (error: Error) => void): void {
-  const error = isError(failure) ? failure : new Error(String(failure));
+  const error = asError(failure);
   try {
     if (onError === undefined) warn(error);
     else onError(error);
@@ -94,8 +94,9 @@ export const invalid = (message: string): EtcdError => new EtcdError('options', 
  * @param signal the signal of the call. If it has fired, its reason is returned, as is usual in Node.
  * @param write the method that failed, such as `KV/Put`, if it is a write
  */
-export function toEtcdError(error: unknown, signal?: AbortSignal, write?: string): unknown {
+export function toEtcdError(thrown: unknown, signal?: AbortSignal, write?: string): unknown {
   if (signal?.aborted) return signal.reason;
+  const error = workError(thrown);
   if (error instanceof ConcurrencyError) return new EtcdError(reasonOfText(error.message) ?? 'refused', error.message);
   // The deadline passed, or the call was cancelled, while waiting between two requests.
   if (error instanceof GrpcError) return new EtcdError(reasonOfStatus(error.code), error.details);

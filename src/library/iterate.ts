@@ -22,13 +22,12 @@ export function iterate<Options extends CallOptions, Raw extends object, Item>(
   async function* run(): AsyncGenerator<readonly Raw[], undefined, undefined> {
     if (isReturned) return;
     checkFields('options', options, rules);
-    stop = childController(options.signal);
+    using own = childController(options.signal);
+    stop = own;
     try {
       yield* lists({ ...options, signal: stop.signal });
     } catch (error) {
       throw toEtcdError(error, options.signal);
-    } finally {
-      stop.abort();
     }
   }
   // The pages are read ahead, so no request may be left that would notice the signal.

@@ -45,7 +45,7 @@ export async function awaitTurn<Result>(
   recovery: Recovery | undefined,
   enter: (session: Session, signal: AbortSignal) => Promise<Result>,
 ): Promise<readonly [Session, Result]> {
-  const stop = childController(signal, connection.closed);
+  using stop = childController(signal, connection.closed);
   const bounds = { signal: stop.signal, deadline: Deadline.after(timeoutMs) };
   try {
     return await acquire(connection, {
@@ -60,8 +60,6 @@ export async function awaitTurn<Result>(
     if (recovery?.refusal !== undefined) throw recovery.refusal;
     if (!(error instanceof GrpcError)) throw toEtcdError(error);
     throw new EtcdError('timeout', error.details, ['the lock or leadership was not acquired in time']);
-  } finally {
-    stop.abort();
   }
 }
 

@@ -64,7 +64,7 @@ class RenewedKey implements Registration {
 
   /** Resolves after the first write, and then maintains the key in the background. */
   async open(): Promise<void> {
-    const opening = childController(this.#options.signal, this.#stop.signal);
+    using opening = childController(this.#options.signal, this.#stop.signal);
     const bounds = this.#connection.bounds({ ...this.#options, signal: opening.signal });
     try {
       void this.#keep(await this.#writeUntilAccepted(bounds));
@@ -74,8 +74,6 @@ class RenewedKey implements Registration {
       // Clean up after the failed write. If the clean-up fails too, the lease expires by itself.
       this.close().catch(() => undefined);
       throw failure;
-    } finally {
-      opening.abort();
     }
   }
 
@@ -115,13 +113,11 @@ class RenewedKey implements Registration {
    * @returns the error, if the key can no longer be watched or its lease can no longer be renewed
    */
   async #untilGone(session: Session): Promise<unknown> {
-    const held = childController(session.lost, this.#stop.signal);
+    using held = childController(session.lost, this.#stop.signal);
     try {
       return await untilDeleted(this.#connection.client, this.#key, () => true, held.signal);
     } catch (error) {
       return held.signal.aborted ? session.lost.reason?.cause : error;
-    } finally {
-      held.abort();
     }
   }
 

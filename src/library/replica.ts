@@ -30,7 +30,7 @@ export class LiveReplica extends Replica<KeyValue> {
    * @throws EtcdError if the first load fails
    */
   async *follow(options: CallOptions & Pick<RecoveryOptions, 'onError'>): Batches {
-    const stop = childController(options.signal, this.#connection.closed);
+    using stop = childController(options.signal, this.#connection.closed);
     const recovery = new Recovery({ onError: options.onError });
     const firstLoadBy = this.#connection.bounds(options).deadline;
     try {
@@ -47,8 +47,6 @@ export class LiveReplica extends Replica<KeyValue> {
       }
     } catch (error) {
       if (!stop.signal.aborted) throw error;
-    } finally {
-      stop.abort();
     }
   }
 

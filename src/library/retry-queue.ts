@@ -1,3 +1,4 @@
+import { onRelease, Timer } from '../base/index.ts';
 import { type CallBounds, within } from '../client/index.ts';
 
 /**
@@ -16,21 +17,16 @@ export class RetryQueue {
   /** @throws GrpcError if the deadline passes or the signal fires while the update is still queued */
   async run<T>(key: string, bounds: CallBounds, attempt: () => Promise<T>): Promise<T> {
     const before = this.#last.get(key) ?? Promise.resolve();
-    let release!: () => void;
-    const last = new Promise<void>((resolve) => (release = resolve))
+    const { promise: released, resolve: release } = Promise.withResolvers<void>();
+    const last = released
       .then(() => before)
       .finally(() => {
         if (this.#last.get(key) === last) this.#last.delete(key);
       });
     this.#last.set(key, last);
-    let timer: NodeJS.Timeout | undefined;
-    try {
-      await within(before, bounds);
-      timer = setTimeout(release, MAX_TURN_MS);
-      return await attempt();
-    } finally {
-      clearTimeout(timer);
-      release();
-    }
+    using _turn = onRelease(release);
+    await within(before, bounds);
+    using _timer = new Timer(MAX_TURN_MS, release);
+    return await attempt();
   }
 }

@@ -7,13 +7,14 @@ import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
+import { onRelease, type Releasable } from '../release.ts';
 import { fileError } from './system-files.ts';
 import { openUnshared } from './open-unshared.ts';
 
-const NOT_HELD = { held: false, release: (): void => undefined };
+const NOT_HELD = { held: false, ...onRelease(() => undefined) };
 
 /** @returns undefined if another process holds the lock */
-export function tryLockOnWindows(path: string, isShared: boolean): { held: boolean; release(): void } | undefined {
+export function tryLockOnWindows(path: string, isShared: boolean): (Releasable & { held: boolean }) | undefined {
   const realPath = realPathOf(path).toLowerCase();
   // Check for a running server only if the file is a member's database, which is named `db`. A snapshot may be open in
   // any number of readers.
@@ -22,7 +23,7 @@ export function tryLockOnWindows(path: string, isShared: boolean): { held: boole
   if (isShared) return isOpen(lockPath) ? undefined : NOT_HELD;
   const release = openUnshared(lockPath, true);
   if (release === 'busy') return undefined;
-  return release === 'failed' ? NOT_HELD : { held: true, release };
+  return release === 'failed' ? NOT_HELD : { held: true, ...onRelease(release) };
 }
 
 function realPathOf(path: string): string {

@@ -1,6 +1,7 @@
 import fs from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { attempt } from '../attempt.ts';
+import { sleep } from '../waiting/wait.ts';
+import { onRelease, type Releasable } from '../release.ts';
 import { tryLockOnWindows } from './file-lock-windows.ts';
 import { FileError } from './files.ts';
 import { flock, NO_LOCK_REASON } from './flock.ts';
@@ -15,7 +16,7 @@ import { fileError, systemPath } from './system-files.ts';
  *
  * index.ts does not export this file, because most commands should not load node:child_process.
  */
-export interface FileLock {
+export interface FileLock extends Releasable {
   /**
    * Whether we hold the lock. False if this system gives us no way to take it. In that case, we only know that we found
    * no other process holding the lock.
@@ -23,7 +24,6 @@ export interface FileLock {
   readonly held: boolean;
   /** Set if we do not hold the lock, but would have found any process of this machine that holds it. */
   readonly isSurelyFree?: boolean;
-  release(): void;
 }
 
 /** The warning for work that goes on although its lock could not be taken. */
@@ -67,14 +67,14 @@ export function tryLockFile(path: string, kind: LockKind): FileLock | undefined 
   if (process.platform === 'win32') return tryLockOnWindows(path, kind === 'shared');
   const fd = process.platform === 'darwin' ? openLocked(path, kind) : openAndLock(path, kind);
   if (fd === 'busy') return undefined;
-  if (fd === 'unsupported') return { held: false, isSurelyFree: seesAllLocks(), release: () => undefined };
+  if (fd === 'unsupported') return { held: false, isSurelyFree: seesAllLocks(), ...onRelease(() => undefined) };
   if (isSameFile(fd, path)) {
     if (kind === 'exclusive') lockingDescriptors.add(fd);
     const release = (): void => {
       lockingDescriptors.delete(fd);
       fs.closeSync(fd);
     };
-    return { held: true, release };
+    return { held: true, ...onRelease(release) };
   }
   // The path now leads to a different file than the one that we locked, for example after a defragmentation. Lock the
   // new file instead.

@@ -1,6 +1,8 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import { hint, type Message } from '../advice/message.ts';
 import { detailsOf, ExplainedError } from '../explained-error.ts';
+import { workError } from '../text-error.ts';
+import { onRelease } from '../release.ts';
 
 /**
  * The file interface of the storage modules. It is small, so that tests can replace it and simulate short writes, a
@@ -9,7 +11,7 @@ import { detailsOf, ExplainedError } from '../explained-error.ts';
  * Calls block, except those named `...Async`, which are for long copies and for an fsync on a hot path. Every failure
  * is a `FileError`. Positions and sizes are in bytes.
  */
-export interface File {
+export interface File extends Disposable {
   /** The path passed to `open`. */
   readonly path: string;
   /** The current size of the file. */
@@ -157,11 +159,8 @@ export function moveIntoPlace(files: FileSystem, from: string, to: string): void
 /** Removes a file without waiting until its blocks are free, which can take seconds. @throws FileError */
 export function removeLargeFile(files: FileSystem, path: string): void {
   const free = files.retain?.(path);
-  try {
-    files.removeTree(path);
-  } finally {
-    free?.();
-  }
+  using _blocks = free && onRelease(free);
+  files.removeTree(path);
 }
 
 /**
@@ -200,7 +199,8 @@ export function statIfPermitted(files: Pick<FileSystem, 'stat'>, path: string): 
 export function ifReadable<Result>(read: () => Result, isExpected = (_error: FileError) => true): Result | undefined {
   try {
     return read();
-  } catch (error) {
+  } catch (thrown) {
+    const error = workError(thrown);
     if (error instanceof FileError && isExpected(error)) return undefined;
     throw error;
   }

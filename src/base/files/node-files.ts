@@ -2,7 +2,7 @@ import fs from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { File, FileSystem, OpenMode } from './files.ts';
 import { FileError, ifReadable, isModeRefused } from './files.ts';
-import { fileError, statFiles, systemPath } from './system-files.ts';
+import { closing, fileError, statFiles, systemPath } from './system-files.ts';
 import { hasRawBytes, rawText } from '../raw-text.ts';
 import { codeOf } from '../text-error.ts';
 
@@ -123,6 +123,10 @@ class NodeFile implements File {
     for (const fd of [this.#directFd, this.#fd]) {
       if (fd !== undefined) orFileError('close', this.path, () => fs.closeSync(fd));
     }
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
   }
 
   #despiteOwnLock<T>(run: (fd: number) => T): T {
@@ -246,11 +250,8 @@ export const nodeFiles: FileSystem = {
   copyAccess(from, to, what) {
     if (process.platform === 'win32') return;
     const fd = attempt('open', to, () => fs.openSync(to, fs.constants.O_RDONLY | fs.constants.O_NOFOLLOW));
-    try {
-      copyAccessTo(fd, to, from, what === 'owner and mode');
-    } finally {
-      fs.closeSync(fd);
-    }
+    using _file = closing(fd);
+    copyAccessTo(fd, to, from, what === 'owner and mode');
   },
 
   rename(from, to) {
@@ -276,12 +277,11 @@ export const nodeFiles: FileSystem = {
   syncDirectory(path) {
     const fd = openDirectory(path);
     if (fd === undefined) return;
+    using _directory = closing(fd);
     try {
       fs.fsyncSync(fd);
     } catch (error) {
       throwUnlessUnsupported(path, error);
-    } finally {
-      fs.closeSync(fd);
     }
   },
 

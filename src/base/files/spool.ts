@@ -85,6 +85,10 @@ export class Spool {
     for (const file of this.#files.splice(0)) file.close();
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   #spill(chunk: Uint8Array): Extent | undefined {
     for (let file = this.#files.at(-1) ?? this.#addFile(); file !== undefined; file = this.#addFile())
       if (file.append(chunk)) return { file, position: file.size - chunk.length, length: chunk.length };

@@ -2,6 +2,7 @@
 import fs from 'node:fs';
 import { builtins } from '../builtins.ts';
 import { hasRawBytes, rawTextBytes } from '../raw-text.ts';
+import { onRelease, type Releasable } from '../release.ts';
 import { codeOf, isError } from '../text-error.ts';
 import { FileError, type FileInfo, type FileSystem, statIfPermitted } from './files.ts';
 
@@ -36,6 +37,9 @@ function isSystemError(error: Error): error is Error & { code: string; errno: nu
 /** Converts a path for node:fs, so that the bytes of a name that is not valid UTF-8 reach the system unchanged. */
 export const systemPath = (path: string): string | Buffer =>
   hasRawBytes(path) ? Buffer.from(rawTextBytes(path)) : path;
+
+/** Gives a descriptor to `using`. */
+export const closing = (fd: number): Releasable => onRelease(() => fs.closeSync(fd));
 
 function kindOf(stats: fs.Stats): FileInfo['kind'] {
   if (stats.isFile()) return 'file';

@@ -10,15 +10,11 @@ export function readText(files: FileSystem, path: string): string {
 
 /** Reads a whole small file. @throws FileError, InputLimitError */
 export function readBytes(files: FileSystem, path: string): Uint8Array {
-  const file = files.open(path, 'read');
-  try {
-    const size = file.size();
-    checkLimit(size, inputLimits.configFile, path);
-    const bytes = new Uint8Array(size);
-    return bytes.subarray(0, readFully(file, bytes, 0));
-  } finally {
-    file.close();
-  }
+  using file = files.open(path, 'read');
+  const size = file.size();
+  checkLimit(size, inputLimits.configFile, path);
+  const bytes = new Uint8Array(size);
+  return bytes.subarray(0, readFully(file, bytes, 0));
 }
 
 /**
@@ -41,15 +37,11 @@ export function replacePrivateText(files: FileSystem, path: string, text: string
 
 /** Replaces the content of a file durably and lets only its owner read it, if the file system allows. @throws FileError */
 export function writePrivateText(files: FileSystem, path: string, text: string): void {
-  const file = files.open(path, 'replace');
-  try {
-    // An existing file keeps its mode when it is opened, so set it explicitly.
-    restrictMode(files, path, 0o600);
-    writeFully(file, utf8Encode(text), 0);
-    file.fsync();
-  } finally {
-    file.close();
-  }
+  using file = files.open(path, 'replace');
+  // An existing file keeps its mode when it is opened, so set it explicitly.
+  restrictMode(files, path, 0o600);
+  writeFully(file, utf8Encode(text), 0);
+  file.fsync();
 }
 
 /** Sets a mode unless the file system refuses it. For a secret, the caller has to show `exposureWarnings`. @throws FileError */

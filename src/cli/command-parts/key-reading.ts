@@ -27,11 +27,8 @@ export async function readWithProgress<T>(
   work: (dependencies: ReadDependencies) => Promise<T>,
   bar: ProgressBar = progressBar(context, 'keys'),
 ): Promise<T> {
-  try {
-    return await work({ ...readDependencies(context), onProgress: (done, total) => bar.update(done, total) });
-  } finally {
-    bar.clear();
-  }
+  using _bar = bar;
+  return await work({ ...readDependencies(context), onProgress: (done, total) => bar.update(done, total) });
 }
 
 const groupings = ['prefix', 'namespace', 'kind'] as const;

@@ -41,7 +41,7 @@ async function withResources<T>(
 ): Promise<T> {
   const { io, settings } = context;
   const bar = progress.bar('snapshot', formatSize);
-  const snapshots = temporarySnapshots(io, (done, total) => (done < total ? bar.update(done, total) : bar.clear()));
+  using snapshots = temporarySnapshots(io, (done, total) => (done < total ? bar.update(done, total) : bar.clear()));
   const metrics = { access: clusterAccess(context), inspector: createInspector(settings.client) };
   let answer: Promise<void> | undefined;
   const ask = async (watch: CostlyWatch): Promise<void> => {
@@ -54,11 +54,7 @@ async function withResources<T>(
     await (interrupts === undefined ? asking : Promise.race([asking, once(interrupts, 'abort')]));
     interrupts?.throwIfAborted();
   };
-  try {
-    return await work({ snapshots, metrics, confirm: (watch) => (answer ??= progress.hiddenDuring(() => ask(watch))) });
-  } finally {
-    snapshots.close();
-  }
+  return await work({ snapshots, metrics, confirm: (watch) => (answer ??= progress.hiddenDuring(() => ask(watch))) });
 }
 
 export function costWarning(

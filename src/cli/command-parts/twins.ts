@@ -1,5 +1,6 @@
 /** Defines "twins": pairs of commands that read keys, such as `du` for a cluster and `snapshot du` for a file. */
 import { formatMs } from '../../base/index.ts';
+import { withTimeLimit } from '../../base/waiting/wait.ts';
 import type { PastDependencies } from '../../operations/history/index.ts';
 import { openKeyReader, type ReadDependencies } from '../../operations/keys/index.ts';
 import { clusterKeys, type KeySource, snapshotKeys } from '../../operations/source/index.ts';
@@ -14,7 +15,6 @@ import { only, prefixArgument, prefixFlag } from './arguments.ts';
 import { readDependencies, readWithProgress } from './key-reading.ts';
 import type { KeysOptions } from './snapshot-keys.ts';
 import { selectsObjects } from './values/flags.ts';
-import { withTimeLimit } from '../program/time-limit.ts';
 
 /** Where the keys are read from: a cluster or a file. */
 export interface Origin {
@@ -110,7 +110,7 @@ export function readCluster<T>(
 ): Promise<T> {
   const limited = (dependencies: ReadDependencies): Promise<T> => {
     if (timeout === 0) return work(dependencies);
-    const expired = new Error(`timed out: not all keys were read within ${formatMs(timeout)}`);
+    const expired = (): Error => new Error(`timed out: not all keys were read within ${formatMs(timeout)}`);
     return withTimeLimit(timeout, expired, (signal) => work({ ...dependencies, signal }));
   };
   return bar === undefined ? limited(readDependencies(context)) : readWithProgress(context, limited, bar);

@@ -9,8 +9,10 @@ import {
   isError,
   isPowerShell,
   type Message,
+  onRelease,
   shellWord,
   warning,
+  whenAborted,
 } from '../../base/index.ts';
 import type { RunningSandbox, SandboxOptions } from '../../embed/sandbox/index.ts';
 import { chooseBackup } from '../command-parts/backup-folder.ts';
@@ -92,7 +94,7 @@ async function run(
     if (interrupted.aborted) return exec.length > 0 ? interruptExitCode(interrupted) : ExitCode.Success;
     if (exec.length > 0)
       return exitCodeOf(await runInside(context, exec, { env: sandbox.env }, interrupted), shellHint(exec));
-    await new Promise((resolve) => interrupted.addEventListener('abort', resolve));
+    await whenAborted(interrupted);
     return ExitCode.Success;
   } finally {
     await sandbox.stop();
@@ -111,13 +113,10 @@ async function runShell(
   const title = `sandbox: a temporary cluster of ${size === 1 ? '1 member' : `${size} members`}, with its data ${data}`;
   context.inform(explained(title, [...sandbox.endpoints.map((url) => `endpoint: ${url}`), ...shell.banner]));
   const options = { env: { ...sandbox.env, ...shell.env }, prefersOwnTools: true };
-  try {
-    const code = exitCodeOf(await runInside(context, shell.command, options, interrupted));
-    context.inform(`You have left the sandbox. Its data ${dataDir === undefined ? 'is gone' : `stays in ${dataDir}`}.`);
-    return code;
-  } finally {
-    shell.remove();
-  }
+  using _shell = onRelease(() => shell.remove());
+  const code = exitCodeOf(await runInside(context, shell.command, options, interrupted));
+  context.inform(`You have left the sandbox. Its data ${dataDir === undefined ? 'is gone' : `stays in ${dataDir}`}.`);
+  return code;
 }
 
 async function started(start: () => Promise<RunningSandbox>): Promise<RunningSandbox> {

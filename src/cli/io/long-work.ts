@@ -47,7 +47,7 @@ export async function withLongWork<T>(
         switchTo(bar);
         bar.update(done, total);
       };
-      return { update, clear: () => bar.clear() };
+      return { ...bar, update };
     },
     clear: () => shown.clear(),
     hiddenDuring(prompt) {

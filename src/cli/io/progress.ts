@@ -1,7 +1,7 @@
 import { statusLine, type Watched } from './status-line.ts';
 
 /** A progress bar on stderr. Like a status line, it writes nothing if a script may be reading. */
-export interface ProgressBar {
+export interface ProgressBar extends Disposable {
   update(done: number, total: number): void;
   clear(): void;
 }
@@ -30,6 +30,7 @@ export function progressBar(run: Watched, label: string, format: AmountFormat = 
       line.show(`${label} ${bar(share, (io.stderr.columns ?? 80) - label.length - text.length)}${text}`);
     },
     clear: () => line.clear(),
+    [Symbol.dispose]: () => line.clear(),
   };
 }
 

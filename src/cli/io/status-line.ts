@@ -8,7 +8,7 @@ export type Watched = Pick<Run, 'io' | 'isGoLine' | 'reporter'>;
  * A line on a terminal's stderr that is redrawn when its text changes. Writes nothing if a script may be reading.
  * Any other write to the terminal erases the line first, and the next `show` draws it again.
  */
-export interface StatusLine {
+export interface StatusLine extends Disposable {
   /**
    * Shows `text`, cut to the terminal's width. Redraws at most every 100 ms, so the text may appear
    * slightly later.
@@ -20,7 +20,7 @@ export interface StatusLine {
 
 const redrawEveryMs = 100;
 const eraseLine = '\r\u001b[K';
-const silent: StatusLine = { show: () => {}, clear: () => {} };
+const silent: StatusLine = { show: () => {}, clear: () => {}, [Symbol.dispose]: () => {} };
 
 export function statusLine(run: Watched): StatusLine {
   const { stderr, stdout } = run.io;
@@ -65,5 +65,6 @@ export function statusLine(run: Watched): StatusLine {
       if (pause === undefined && !sharesScreen) draw();
     },
     clear,
+    [Symbol.dispose]: clear,
   };
 }

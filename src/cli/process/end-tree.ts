@@ -2,8 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import process from 'node:process';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { attempt, Deadline } from '../../base/index.ts';
+import { attempt, Deadline, sleep } from '../../base/index.ts';
 
 const GRACE_MS = 5000;
 const POLL_MS = 100;

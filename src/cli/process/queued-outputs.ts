@@ -1,6 +1,6 @@
 /** stdout and stderr of a long command, which a slow reader must not block. Short commands do not load this module. */
 import { constants, fstatSync, openSync, type Stats, write, writeSync } from 'node:fs';
-import { attempt, codeOf } from '../../base/index.ts';
+import { attempt, codeOf, sleep } from '../../base/index.ts';
 import { Backlog, BacklogSpace } from '../../operations/backlog/backlog.ts';
 import { ATOMIC_WRITE_BYTES } from '../io/io.ts';
 import { OutputQueue, type Sink } from '../io/output-queue.ts';
@@ -94,8 +94,6 @@ export class QueuedOutputs {
 }
 
 const isSameFile = (a: Stats, b: Stats): boolean => a.ino !== 0 && a.ino === b.ino && a.dev === b.dev;
-
-const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
 const wouldBlock = (error: unknown): boolean => codeOf(error) === 'EAGAIN';
 

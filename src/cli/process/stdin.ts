@@ -3,8 +3,16 @@
  * is read from a descriptor, byte by byte. The bytes after it belong to the next prompt, or to the next program.
  */
 import { constants, fstatSync, openSync, read } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { attempt, checkLimit, codeOf, type InputLimit, inputLimits, rawText, rawTextBytes } from '../../base/index.ts';
+import {
+  attempt,
+  checkLimit,
+  codeOf,
+  type InputLimit,
+  inputLimits,
+  rawText,
+  rawTextBytes,
+  sleep,
+} from '../../base/index.ts';
 import type { Output } from '../io/io.ts';
 import { isTerminal } from './outputs.ts';
 

@@ -1,5 +1,6 @@
 import { devNull } from 'node:os';
 import { printable, rawTextBytes, utf8DecodeStrict, utf8Encode } from '../../base/index.ts';
+import { withTimeLimit } from '../../base/waiting/wait.ts';
 import type { Client } from '../../client/index.ts';
 import { RoundTrip } from '../../client/pages/round-trip.ts';
 import { listKeys } from '../../operations/list/index.ts';
@@ -14,7 +15,6 @@ import { hex, hex16 } from '../printers/text.ts';
 import { type Parsed, TreeCommand } from './program.ts';
 import { withChosenEndpoints } from './target/chosen-endpoints.ts';
 import { resolve } from './target/target.ts';
-import { withTimeLimit } from './time-limit.ts';
 
 /** The timeout for keys is short, because they are completed level by level, with many presses of Tab. */
 const KEYS_TIMEOUT_MS = 300;
@@ -77,14 +77,14 @@ async function readNames(start: Start, names: ClusterNames, { before, typed }: C
   const askedMs = parsed.invocation.given.has('commandTimeout') ? Number(parsed.values['commandTimeout']) : usualMs;
   // The tests with real shells set this variable, because a busy machine would exceed the limit.
   const timeoutMs = Number(start.io.env['TEST_COMPLETION_TIMEOUT_MS']) || Math.min(askedMs, MAX_TIMEOUT_MS);
-  return withTimeLimit(timeoutMs, new Error('timeout'), async (signal) => {
-    const context = await openContext(start, program.selected, parsed);
-    try {
+  return withTimeLimit(
+    timeoutMs,
+    () => new Error('timeout'),
+    async (signal) => {
+      using context = await openContext(start, program.selected, parsed);
       return await readers[names](await context.client(), typed, signal);
-    } finally {
-      context.close();
-    }
-  });
+    },
+  );
 }
 
 type Reader = (client: Client, typed: string, signal: AbortSignal) => Promise<Candidate[]>;

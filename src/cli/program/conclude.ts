@@ -1,3 +1,4 @@
+import { workError } from '../../base/index.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import type { Adviser } from '../io/adviser.ts';
 import { withAdviser } from '../io/run.ts';
@@ -14,7 +15,7 @@ export async function conclude(
     exitCode = (await steps()) ?? ExitCode.Success;
   } catch (error) {
     const { failCommand } = await import('./failure.ts');
-    return failCommand(withAdviser(line, adviser), error, true);
+    return failCommand(withAdviser(line, adviser), workError(error), true);
   }
   line.metrics?.end(exitCode);
   if (exitCode !== ExitCode.Success) line.reporter.withAdviser(adviser).showAll();

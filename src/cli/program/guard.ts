@@ -125,10 +125,6 @@ async function announceChange(
 export function withContextNote(error: unknown, name: string): unknown {
   // The error of a second cluster already names its own context.
   if (!(error instanceof ClientError) || error.explanations.some(({ isOrigin }) => isOrigin)) return error;
-  const { kind, message, code, explanations } = error;
-  return new ClientError(kind, message, {
-    ...(code !== undefined && { code }),
-    explanations: [...explanations, { cause: `the connection settings came from the context ${name}`, isOrigin: true }],
-    cause: error,
-  });
+  const note = { cause: `the connection settings came from the context ${name}`, isOrigin: true };
+  return error.with({ explanations: [...error.explanations, note], cause: error });
 }

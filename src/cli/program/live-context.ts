@@ -150,6 +150,10 @@ export class LiveContext implements Context {
   close(): void {
     for (const client of this.#opened) client.close();
   }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
 }
 
 function changedConfig(config: ClientConfig, changes: ConfigChanges): ClientConfig {

@@ -1,5 +1,5 @@
 import { isBug } from '../../base/bugs.ts';
-import { type Detail, detailsOf, ExplainedError, FileError, isError, messageOf } from '../../base/index.ts';
+import { type Detail, detailsOf, ExplainedError, FileError, isError, messageOf, workError } from '../../base/index.ts';
 import { CliError, SilentExit } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
 import { FlagError, UnknownCommandError } from '../flags/index.ts';
@@ -23,10 +23,11 @@ export interface Reported {
  */
 export async function reportError(
   { io, reporter }: Run,
-  error: unknown,
+  thrown: unknown,
   argv: readonly string[] = [],
   remarks: readonly string[] = [],
 ): Promise<Reported> {
+  const error = workError(thrown);
   if (error instanceof SilentExit) return { exitCode: error.exitCode, showUsage: false };
   const details = detailsOf(error);
   const exitCode = await exitCodeOf(error);

@@ -1,4 +1,4 @@
-import { Deadline } from '../../base/index.ts';
+import { childController, Deadline, sleep } from '../../base/index.ts';
 import { GrpcError, StatusCode } from '../../protocol/grpc/index.ts';
 import type { CallBounds } from '../api.ts';
 import { type Departure, leave } from './leave.ts';
@@ -244,29 +244,22 @@ export class Balancer {
     const order = [...this.nodes.slice(this.#turn), ...this.nodes.slice(0, this.#turn)].filter(
       (node) => !hasConnection || node.isConnected || node.nextDial.hasPassed,
     );
-    const over = new AbortController();
-    const stop = (): void => over.abort();
-    signal.addEventListener('abort', stop);
+    using over = childController(signal);
     const runners: Promise<Node | undefined>[] = [];
     const underway = new Set<Node>();
     // An endpoint that is connected but did not serve, such as a learner, wins against every slow connection. If it
     // also ended the other attempts, the next round would begin them anew, and no other endpoint would ever win.
     const unserving = new Set(order.filter((node) => node.isConnected && node.failure !== undefined));
     const take = (winner: Node): Node => this.#take(winner, unserving.has(winner) ? [] : underway);
-    try {
-      for (const node of order) {
-        if (signal.aborted) return undefined;
-        underway.add(node);
-        runners.push(this.#connect(node, over.signal).finally(() => underway.delete(node)));
-        const settled = await Promise.race([firstOf(runners), headStart(over.signal)]);
-        if (settled !== undefined) return take(settled);
-      }
-      const winner = await firstOf(runners);
-      return winner && take(winner);
-    } finally {
-      signal.removeEventListener('abort', stop);
-      over.abort();
+    for (const node of order) {
+      if (signal.aborted) return undefined;
+      underway.add(node);
+      runners.push(this.#connect(node, over.signal).finally(() => underway.delete(node)));
+      const settled = await Promise.race([firstOf(runners), sleep(HEAD_START_MS, over.signal)]);
+      if (settled !== undefined) return take(settled);
     }
+    const winner = await firstOf(runners);
+    return winner && take(winner);
   }
 
   #take(winner: Node, losers: Iterable<Node>): Node {
@@ -298,9 +291,4 @@ function firstOf(runners: readonly Promise<Node | undefined>[]): Promise<Node | 
     for (const runner of runners) void runner.then((node) => node && resolve(node));
     void Promise.all(runners).then(() => resolve(undefined));
   });
-}
-
-async function headStart(signal: AbortSignal): Promise<undefined> {
-  await pause(HEAD_START_MS, { signal }).catch(() => undefined);
-  return undefined;
 }

@@ -2,7 +2,7 @@
  * Finds out what answers at a peer URL. A member serves its peer port even without a quorum, and requires no login
  * there.
  */
-import { isError } from '../../base/index.ts';
+import { asError } from '../../base/index.ts';
 import { type JsonValue, parseJson } from '../../base/parse-json.ts';
 import type { Member } from '../../protocol/wire/index.ts';
 import type { Reach } from '../config.ts';
@@ -48,7 +48,7 @@ export async function askPeer(url: string, reach: Reach, timeoutMs: number): Pro
       return { kind: 'other-service', error: 'it expects TLS' };
     return clusterIn(page) ?? { kind: 'other-service', error: `/members has the status ${page.status}` };
   } catch (failure) {
-    const error = isError(failure) ? failure : new Error(String(failure));
+    const error = asError(failure);
     return { ...(await classifyFailure(error, url, reach, timeoutMs)), error: error.message };
   }
 }

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import { codeOf, MAX_TIMER_MS } from '../../base/index.ts';
+import { codeOf, Timer } from '../../base/index.ts';
 import { connectTls, OwnFailureCode, type TlsOptions } from '../../protocol/grpc/index.ts';
 import { openTunnel } from '../../protocol/grpc/tunnel.ts';
 import type { Reach } from '../config.ts';
@@ -28,8 +28,9 @@ export async function withSocket<T>(
   const proxy = (await chooseProxy([endpoint], reach))?.(endpoint);
   // Unlike the timer of AbortSignal.timeout, this timer keeps the process running after the socket has closed.
   const controller = new AbortController();
-  const timeoutMs = typeof limit === 'number' ? Math.min(Math.ceil(limit), MAX_TIMER_MS) : MAX_TIMER_MS;
-  const timer = setTimeout(() => controller.abort(), timeoutMs);
+  using _timer = new Timer(typeof limit === 'number' ? Math.ceil(limit) : Number.POSITIVE_INFINITY, () =>
+    controller.abort(),
+  );
   const signal = typeof limit === 'number' ? controller.signal : limit;
   let socket: Socket | undefined;
   try {
@@ -45,7 +46,6 @@ export async function withSocket<T>(
     if (reach.tunnel === undefined || (code !== 'ECONNRESET' && code !== OwnFailureCode.Closed)) throw error;
     throw new Error(reach.tunnel.explain(address).cause, { cause: error });
   } finally {
-    clearTimeout(timer);
     if (!staysOpen) socket?.destroy();
   }
 }

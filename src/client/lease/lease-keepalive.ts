@@ -19,7 +19,7 @@ export async function* keepAlive(
   { expiry = Deadline.never, onOverdue, onExtended, ...bounds }: KeepAliveBounds,
 ): AsyncGenerator<LeaseKeepAliveResponse, undefined, undefined> {
   const queue: LeaseKeepAliveResponse[] = [];
-  const stop = childController(bounds.signal);
+  using stop = childController(bounds.signal);
   let wake: (() => void) | undefined;
   let end: { readonly error: unknown } | undefined;
   const renewal = new Renewal(id, source, { ...bounds, signal: stop.signal }, expiry, (response, extended) => {
@@ -36,16 +36,12 @@ export async function* keepAlive(
     if (loss.kind === 'overdue') onOverdue?.(loss.cause);
     finish();
   }, finish);
-  try {
-    for (;;) {
-      for (let next = queue.shift(); next !== undefined; next = queue.shift()) yield next;
-      if (end !== undefined) break;
-      await new Promise<void>((resolve) => {
-        wake = resolve;
-      });
-    }
-    if (end.error !== undefined && !bounds.signal?.aborted) throw await source.fail(end.error, bounds);
-  } finally {
-    stop.abort();
+  for (;;) {
+    for (let next = queue.shift(); next !== undefined; next = queue.shift()) yield next;
+    if (end !== undefined) break;
+    await new Promise<void>((resolve) => {
+      wake = resolve;
+    });
   }
+  if (end.error !== undefined && !bounds.signal?.aborted) throw await source.fail(end.error, bounds);
 }

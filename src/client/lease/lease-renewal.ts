@@ -1,4 +1,4 @@
-import { Deadline, MAX_TIMER_MS } from '../../base/index.ts';
+import { Deadline, Timer } from '../../base/index.ts';
 import { GrpcError, StatusCode } from '../../protocol/grpc/index.ts';
 import type { Init, LeaseKeepAliveRequest, LeaseKeepAliveResponse } from '../../protocol/wire/index.ts';
 import type { CallBounds } from '../api.ts';
@@ -105,9 +105,8 @@ export class Renewal {
   async #nextChange(): Promise<void> {
     const end = this.#expiry.min(this.#bounds.deadline ?? Deadline.never);
     const waitMs = (this.#canSend ? end.min(this.#nextRequest) : end).remainingMs();
-    const timer = setTimeout(() => this.#wake?.(), Math.min(Math.ceil(waitMs), MAX_TIMER_MS));
+    using _timer = new Timer(Math.ceil(waitMs), () => this.#wake?.());
     await new Promise<void>((resolve) => (this.#wake = resolve));
-    clearTimeout(timer);
   }
 
   #sendNext(): void {

@@ -19,7 +19,7 @@
  * - If the revision is compacted meanwhile, the iteration throws an error for which `isCompacted` is true. The caller
  *   must then start again at a later revision.
  */
-import { advice, atTurnEnd, equalBytes, etcdctl, isError, type KeyRange } from '../../base/index.ts';
+import { advice, atTurnEnd, equalBytes, etcdctl, isError, type KeyRange, nextTurn } from '../../base/index.ts';
 import { StatusCode } from '../../protocol/grpc/index.ts';
 import type { Init, KeyValue, RangeRequest, ResponseHeader } from '../../protocol/wire/index.ts';
 import { ClientError } from '../errors.ts';
@@ -215,7 +215,7 @@ export async function* partsOf<Kvs extends PageOfKeys>(kvs: Kvs): AsyncGenerator
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the parts have the type of their page
     yield part as Kvs;
     // The next page, signals and the output must not wait until a whole temporary file has been processed.
-    if (part !== kvs) await new Promise((resolve) => setImmediate(resolve));
+    if (part !== kvs) await nextTurn();
   }
 }
 

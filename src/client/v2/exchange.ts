@@ -1,7 +1,7 @@
 /** Sends one request to one URL. Only a watch uses a connection more than once. */
 import { type IncomingHttpHeaders, type IncomingMessage, request as httpRequest } from 'node:http';
 import type { Socket } from 'node:net';
-import { childController, MAX_TIMER_MS, rawTextBytes, readLimited, utf8Decode } from '../../base/index.ts';
+import { childController, rawTextBytes, readLimited, Timer, utf8Decode } from '../../base/index.ts';
 import { formatAddress } from '../../protocol/grpc/index.ts';
 import type { Credentials, Reach } from '../config.ts';
 import type { Endpoint } from '../endpoints/endpoints.ts';
@@ -56,10 +56,10 @@ async function exchangeOnNewSocket(endpoint: Endpoint, request: V2Request, optio
   const tls = endpoint.secure ? await tlsOptionsOf(endpoint, reach) : undefined;
   // The start of kubectl does not count against the timeouts.
   await reach.tunnel?.prepare([endpoint.address]);
-  const controller = childController(options.signal);
-  const failAfter = (ms: number, text: string) => setTimeout(() => controller.abort(text), Math.min(ms, MAX_TIMER_MS));
-  const headerTimer = failAfter(options.headerTimeoutMs, `client: endpoint ${endpoint.text} exceeded header timeout`);
-  const totalTimer = failAfter(options.totalTimeoutMs, DEADLINE_EXCEEDED);
+  using controller = childController(options.signal);
+  const failAfter = (ms: number, text: string) => new Timer(ms, () => controller.abort(text));
+  using headerTimer = failAfter(options.headerTimeoutMs, `client: endpoint ${endpoint.text} exceeded header timeout`);
+  using totalTimer = failAfter(options.totalTimeoutMs, DEADLINE_EXCEEDED);
   let progress: Progress = 'unconnected';
   const { watchSockets } = request;
   const use = async (plain: Socket): Promise<Answer> => {
@@ -67,9 +67,9 @@ async function exchangeOnNewSocket(endpoint: Endpoint, request: V2Request, optio
     if (watchSockets) plain.setKeepAlive(true, KEEP_ALIVE_MS);
     const socket = tls === undefined ? plain : await handshake(plain, endpoint, tls, ['http/1.1']);
     progress = 'sent';
-    if (watchSockets) for (const timer of [headerTimer, totalTimer]) clearTimeout(timer);
+    if (watchSockets) for (const timer of [headerTimer, totalTimer]) timer.cancel();
     watchSockets?.set(endpoint.text, socket);
-    return answerOn(socket, endpoint, request, options.user, () => clearTimeout(headerTimer));
+    return answerOn(socket, endpoint, request, options.user, () => headerTimer.cancel());
   };
   try {
     return await withSocket(endpoint, reach, controller.signal, use, watchSockets !== undefined);
@@ -79,9 +79,6 @@ async function exchangeOnNewSocket(endpoint: Endpoint, request: V2Request, optio
       'check that the member is running and has a quorum, or raise --timeout=DURATION and --total-timeout=DURATION';
     const explanation = { endpoint: endpoint.text, cause: 'no answer in time', hint };
     throw new EndpointFailure(progress, String(controller.signal.reason), [explanation]);
-  } finally {
-    for (const timer of [headerTimer, totalTimer]) clearTimeout(timer);
-    controller.abort();
   }
 }
 

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { sleep } from '../../base/index.ts';
 import type { JsonValue } from '../../base/parse-json.ts';
 import { bodyOf, foreignAnswer, integerIn, listIn, objectIn, textIn } from './answers.ts';
 import type { V2Client } from './client.ts';
@@ -68,7 +68,7 @@ export async function* watchKey(
       const nextTryMs = performance.now() + EMPTY_ANSWER_PAUSE_MS;
       const answer = await client.send({ method: 'GET', path, watchSockets }, signal);
       if (answer.status === 200 && answer.text === '') {
-        await sleep(Math.max(0, nextTryMs - performance.now()));
+        await sleep(nextTryMs - performance.now());
         continue;
       }
       const event = eventOf(answer);

@@ -4,4 +4,3 @@
  */
 export type { WatchOptions } from '../api.ts';
 export { Watcher, type WatchSource, type WatchStream } from './watcher.ts';
-export { CreationQueue } from './creation-queue.ts';

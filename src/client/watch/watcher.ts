@@ -1,3 +1,4 @@
+import { Semaphore } from '../../base/waiting/semaphore.ts';
 import { GrpcError, StatusCode } from '../../protocol/grpc/index.ts';
 import {
   type Init,
@@ -8,11 +9,11 @@ import {
 import { watch } from '../../protocol/wire/services/watch.ts';
 import type { WatchOptions, WatchSpec, WatchUpdate } from '../api.ts';
 import { ClientError } from '../errors.ts';
+import { boundsError } from '../pause.ts';
 import { hasReason } from '../reasons.ts';
 import { isStaleToken } from '../retry.ts';
 import type { DuplexStream, StreamSource } from '../stream-source.ts';
 import { isCompactedRevision } from './compacted-start.ts';
-import type { CreationQueue } from './creation-queue.ts';
 import { History, type Read } from './history.ts';
 import { Position } from './position.ts';
 import { type IsProgressOrdered, WatchProgress } from './progress.ts';
@@ -70,7 +71,8 @@ export interface WatchSource extends StreamSource<WatchStream> {
   readonly isProgressOrdered?: IsProgressOrdered;
   /** Whether the client can request a new token. */
   readonly hasUser?: boolean;
-  readonly creations?: CreationQueue;
+  /** A watch holds a slot until the server has answered its create request. */
+  readonly creations?: Semaphore;
 }
 
 /** One watch, which opens a new stream whenever one ends. */
@@ -110,8 +112,10 @@ export class Watcher {
     const { signal } = this.#options;
     try {
       for (;;) {
-        const endTurn = this.#source.creations && (await this.#source.creations.acquire(this.#options));
-        const failure = yield* this.#oneStream(endTurn);
+        const { creations } = this.#source;
+        const turn = creations && (await creations.acquire(this.#options));
+        if (creations && !turn) throw boundsError(this.#options);
+        const failure = yield* this.#oneStream(turn?.release);
         if (failure === 'canceled') return;
         if (!(failure instanceof UnsentWatchError)) await this.#source.recovery.after(failure, this.#options);
       }

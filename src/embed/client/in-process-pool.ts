@@ -1,5 +1,5 @@
 import { type CallContext, type CallOptionsFactory, castGrpcError, type ICallable } from 'etcd3';
-import { Deadline, isError, MAX_TIMER_MS } from '../../base/index.ts';
+import { Deadline, isError, withinLimits } from '../../base/index.ts';
 import { isRepeatable, RpcStream, hasReason } from '../../client/index.ts';
 import {
   type CallOptions,
@@ -176,14 +176,8 @@ const unaryCall = (service: ServiceName, method: string, params: unknown): CallC
   ({ service, method, params, isStream: false }) as CallContext;
 
 /** Waits for a sign-in, which several calls with different deadlines may share. @throws GrpcError DeadlineExceeded */
-function before<T>(deadline: Deadline, signIn: Promise<T>): Promise<T> {
-  if (deadline.remainingMs() > MAX_TIMER_MS) return signIn;
-  return new Promise((resolve, reject) => {
-    const expire = (): void => reject(new GrpcError(StatusCode.DeadlineExceeded, 'context deadline exceeded'));
-    const timer = setTimeout(expire, Math.ceil(deadline.remainingMs()));
-    signIn.finally(() => clearTimeout(timer)).then(resolve, reject);
-  });
-}
+const before = <T>(deadline: Deadline, signIn: Promise<T>): Promise<T> =>
+  withinLimits(signIn, { deadline }, () => new GrpcError(StatusCode.DeadlineExceeded, 'context deadline exceeded'));
 
 const streamsOf: Partial<Record<ServiceName, readonly string[]>> = {
   Watch: ['watch'],

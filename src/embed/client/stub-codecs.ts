@@ -4,6 +4,7 @@
  */
 import { ConnectionPool } from 'etcd3/lib/connection-pool.js';
 import type { Services } from 'etcd3';
+import { onRelease } from '../../base/index.ts';
 import type { Method } from '../../protocol/grpc/index.ts';
 
 export type ServiceName = keyof typeof Services;
@@ -29,18 +30,15 @@ export async function etcd3Method<Res = unknown>(service: ServiceName, name: str
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- callers choose the response type
   if (known !== undefined) return known as Method<unknown, Res>;
   const pool = new ConnectionPool({ hosts: 'in-process:0' });
-  try {
-    const definition: StubMethod<Res> = await pool.withConnection(service, ({ client }) => Reflect.get(client, name));
-    const method: Method<unknown, Res> = {
-      path: definition.path,
-      requestStream: definition.requestStream,
-      responseStream: definition.responseStream,
-      encode: definition.requestSerialize,
-      decode: (bytes) => definition.responseDeserialize(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)),
-    };
-    methods.set(key, method);
-    return method;
-  } finally {
-    pool.close();
-  }
+  using _pool = onRelease(() => pool.close());
+  const definition: StubMethod<Res> = await pool.withConnection(service, ({ client }) => Reflect.get(client, name));
+  const method: Method<unknown, Res> = {
+    path: definition.path,
+    requestStream: definition.requestStream,
+    responseStream: definition.responseStream,
+    encode: definition.requestSerialize,
+    decode: (bytes) => definition.responseDeserialize(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)),
+  };
+  methods.set(key, method);
+  return method;
 }

@@ -165,6 +165,10 @@ class MemoryFile implements File {
     this.#isOpen = false;
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   #use(operation: string, writes = false): SparseBytes {
     if (!this.#isOpen || (writes && !this.#isWritable)) throw failure(operation, this.path, 'EBADF');
     return this.#bytes;

@@ -1,5 +1,5 @@
-import { childController, Deadline } from '../../base/index.ts';
-import { type Client, type ClientConfig, openClient, pause } from '../../client/index.ts';
+import { childController, Deadline, Timer } from '../../base/index.ts';
+import { type Client, type ClientConfig, openClient } from '../../client/index.ts';
 import type { ClusterAccess } from '../../operations/index.ts';
 import { EtcdError, toEtcdError } from '../errors.ts';
 import type { CallOptions, ConnectOptions, Login } from '../options.ts';
@@ -13,16 +13,12 @@ export async function withCluster<T>(
   operation: (access: ClusterAccess, signal: AbortSignal, config: ClientConfig) => Promise<T>,
 ): Promise<T> {
   const { config, timeoutMs } = readSettings(cluster);
-  const stop = childController(limits.signal, cluster.signal);
+  using stop = childController(limits.signal, cluster.signal);
   const { signal } = stop;
   signal.throwIfAborted();
-  if (limits.timeoutMs !== undefined) {
-    const timeout = new EtcdError('timeout', `the operation did not finish within ${limits.timeoutMs} ms`);
-    pause(limits.timeoutMs, { signal }).then(
-      () => stop.abort(timeout),
-      () => undefined,
-    );
-  }
+  const { timeoutMs: limitMs } = limits;
+  const expire = (): void => stop.abort(new EtcdError('timeout', `the operation did not finish within ${limitMs} ms`));
+  using _timer = limitMs === undefined ? undefined : new Timer(limitMs, expire);
   async function connect(changes: Partial<ClientConfig>): Promise<Client> {
     const client = await openClient({ ...config, ...changes }, { signal });
     if (signal.aborted) client.close();
@@ -41,7 +37,5 @@ export async function withCluster<T>(
     return await operation(access, signal, config);
   } catch (error) {
     throw toOperationError(toEtcdError(error, signal));
-  } finally {
-    stop.abort();
   }
 }

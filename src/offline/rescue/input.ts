@@ -30,6 +30,7 @@ export class Input {
       fdatasync: readOnly,
       fdatasyncAsync: readOnly,
       close: () => file.close(),
+      [Symbol.dispose]: () => file.close(),
     };
     this.cache = new PageSource(this.file, Number.POSITIVE_INFINITY);
   }

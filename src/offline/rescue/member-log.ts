@@ -67,7 +67,7 @@ async function withLog<T>(
   member: MemberFiles,
   read: (work: Workspace) => Promise<T>,
 ): Promise<T> {
-  const work = new Workspace(dependencies);
+  using work = new Workspace(dependencies);
   let isMissing = false;
   try {
     isMissing = member.walDir === undefined || !logExists(work.files, member.walDir);
@@ -79,8 +79,6 @@ async function withLog<T>(
     const message = `cannot read the log in ${member.path}, which may have writes that its database lacks: ${messageOf(cause)}`;
     const elsewhere = isMissing ? [hint`if etcd runs with --wal-dir, add that flag to the next command`] : [];
     throw new OperationError('log-unread', message, { details: [...elsewhere, ...waysToRead(dependencies, member)] });
-  } finally {
-    work.close();
   }
 }
 

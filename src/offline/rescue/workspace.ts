@@ -70,4 +70,8 @@ export class Workspace {
   close(): void {
     for (const cleanup of this.#cleanups.splice(0).reverse()) cleanup();
   }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
 }

@@ -1,5 +1,13 @@
 import { nodeFiles } from '../../base/files/node-files.ts';
-import { discardTree, formatMs, formatSize, type File, type FileSystem, type LogSink } from '../../base/index.ts';
+import {
+  discardTree,
+  formatMs,
+  formatSize,
+  type File,
+  type FileSystem,
+  type LogSink,
+  onRelease,
+} from '../../base/index.ts';
 import type { TakeLock } from '../../base/files/file-lock.ts';
 import { BboltError, copyCompacted, openDatabase, runSteps } from '../../storage/bbolt/index.ts';
 import { existingDataDir } from '../../storage/schema/index.ts';
@@ -27,7 +35,7 @@ export interface DefragmentOptions {
 export async function defragment(options: DefragmentOptions): Promise<void> {
   const { files = nodeFiles, lock = lockForChange, log = () => undefined, signal } = options;
   const { database: path } = existingDataDir(files, options.dataDir);
-  const database = await LockedDatabase.lock(path, { files, lock, lockTimeoutMs: options.lockTimeoutMs, signal });
+  using database = await LockedDatabase.lock(path, { files, lock, lockTimeoutMs: options.lockTimeoutMs, signal });
   const startMs = performance.now();
   const temporary = database.temporaryPath();
   try {
@@ -42,8 +50,6 @@ export async function defragment(options: DefragmentOptions): Promise<void> {
     discardTree(files, temporary);
     if (!(error instanceof BboltError)) throw error;
     throw new SnapshotError('invalid', error.message, { cause: error });
-  } finally {
-    database.release();
   }
 }
 
@@ -56,18 +62,17 @@ async function writeCompacted(
 ): Promise<number> {
   const source = openDatabase(from, files);
   let target: File | undefined;
-  try {
-    target = files.open(to, 'create');
-    target.copyAccess?.(from);
-    await runSteps(copyCompacted(source, target), {
-      signal,
-      onTurn: () => onProgress?.(target?.size() ?? 0, source.size),
-    });
-    return target.size();
-  } finally {
+  using _files = onRelease(() => {
     source.close();
     target?.close();
-  }
+  });
+  target = files.open(to, 'create');
+  target.copyAccess?.(from);
+  await runSteps(copyCompacted(source, target), {
+    signal,
+    onTurn: () => onProgress?.(target?.size() ?? 0, source.size),
+  });
+  return target.size();
 }
 
 /** Returns the size of all pages, which etcd reports. The file can be larger, because it grows in steps. */

@@ -125,12 +125,8 @@ class Resolution {
 
   /** Runs a step under the defrag lock, because a member cannot be measured while another run defragments it. */
   async #withLock<Result>(step: () => Promise<Result>): Promise<Result> {
-    const lock = this.#options.isDryRun ? undefined : await requireLock(this.#deps, this.#directory);
-    try {
-      return await step();
-    } finally {
-      await lock?.release();
-    }
+    await using _lock = this.#options.isDryRun ? undefined : await requireLock(this.#deps, this.#directory);
+    return await step();
   }
 
   async #checkAndCompact(checkRelease: CheckRelease): Promise<Space> {

@@ -1,15 +1,7 @@
-import { hint } from '../../base/index.ts';
+import { hint, sleep } from '../../base/index.ts';
 import type { CallBounds } from '../../client/index.ts';
 import { isCompacted } from '../../client/pages/pages.ts';
-import {
-  type AnsweringMember,
-  isAnswering,
-  problemText,
-  quotaOf,
-  sleep,
-  surveyMembers,
-  withSizes,
-} from '../cluster/index.ts';
+import { type AnsweringMember, isAnswering, problemText, quotaOf, surveyMembers, withSizes } from '../cluster/index.ts';
 import { type DefragDependencies, localMembers, type Scope } from '../defrag/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { type Usage, usagePercent } from './report.ts';

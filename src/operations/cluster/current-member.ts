@@ -1,4 +1,4 @@
-import { childController } from '../../base/index.ts';
+import { childController, sleep } from '../../base/index.ts';
 import { formatId } from '../../base/etcd/member-ids.ts';
 import { type Client, ClientError } from '../../client/index.ts';
 import type { ResponseHeader } from '../../protocol/wire/index.ts';
@@ -7,7 +7,6 @@ import { OperationError } from '../../base/operation-error.ts';
 import { requestFailure } from './failures.ts';
 import type { Probe } from './probe.ts';
 import { byRevision, isCurrent, isProbe, probeAddress, revisionOf } from './probe-address.ts';
-import { sleep } from './sleep.ts';
 import type { MemberStatus } from './status.ts';
 import { corruptIds, hasOwnCorruptAlarm } from './status-alarms.ts';
 
@@ -128,7 +127,7 @@ async function probeAll(
   endpoints: readonly string[],
   options: SourceOptions,
 ): Promise<(Probe | ClientError | undefined)[]> {
-  const done = childController(options.signal);
+  using done = childController(options.signal);
   const { signal } = done;
   const pending = endpoints.map((endpoint) => probeAddress(access, endpoint, { ...options, signal }));
   // If there are more than two endpoints, wait for two up-to-date members, because only comparing two members reveals
@@ -142,11 +141,7 @@ async function probeAll(
     };
     for (const probe of pending) probe.then(start, reject);
   });
-  try {
-    return await Promise.all(pending.map((probe) => Promise.race([probe, grace])));
-  } finally {
-    done.abort();
-  }
+  return await Promise.all(pending.map((probe) => Promise.race([probe, grace])));
 }
 
 /**
@@ -230,7 +225,5 @@ async function firstComplete(
 
 function noAnswer(errors: readonly ClientError[]): ClientError {
   const [first = new ClientError('construction', 'etcdclient: no available endpoints')] = errors;
-  const { kind, message, code, obstacle } = first;
-  const explanations = errors.flatMap((error) => error.explanations);
-  return new ClientError(kind, message, { ...(code !== undefined && { code }), explanations, obstacle, cause: first });
+  return first.with({ explanations: errors.flatMap((error) => error.explanations), cause: first });
 }

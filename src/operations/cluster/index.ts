@@ -40,7 +40,7 @@ export {
   groupByCluster,
   viewEndpoint,
 } from './separate-clusters.ts';
-export { sleep } from './sleep.ts';
+export { sleep } from '../../base/index.ts';
 export {
   type MemberStatus,
   memberStatus,

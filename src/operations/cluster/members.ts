@@ -1,4 +1,4 @@
-import { printable } from '../../base/index.ts';
+import { childController, printable, sleep } from '../../base/index.ts';
 import { formatId } from '../../base/etcd/member-ids.ts';
 import { type CallBounds, type Client, ClientError, isListOfProxy } from '../../client/index.ts';
 import type { Member } from '../../protocol/wire/index.ts';
@@ -7,7 +7,6 @@ import type { ClusterAccess } from '../cluster-access.ts';
 import { connectToAny } from './connections.ts';
 import { isTransient, lacksQuorum, requestFailure } from './failures.ts';
 import { ELECTION_MS, readLinearizable } from './probe.ts';
-import { sleep } from './sleep.ts';
 
 /** The members as the cluster knows them. */
 export interface MemberDirectory {
@@ -45,7 +44,7 @@ export async function listMembers(
 ): Promise<MemberDirectory> {
   const client = await connectToAny(access);
   const { cluster, maintenance } = client;
-  const done = new AbortController();
+  using done = childController();
   const { signal } = done;
   const ask = async (linearizable: boolean): Promise<MemberDirectory> => {
     const { header, members } = await cluster.memberList({ linearizable }, { ...freshBounds(), signal });
@@ -72,9 +71,5 @@ export async function listMembers(
     const { leader } = await maintenance.status({ ...freshBounds(), signal });
     return leader === 0n ? ask(false) : confirmed;
   };
-  try {
-    return await Promise.race([confirmed, withoutLeader().catch(() => confirmed)]);
-  } finally {
-    done.abort();
-  }
+  return await Promise.race([confirmed, withoutLeader().catch(() => confirmed)]);
 }

@@ -2,9 +2,9 @@
  * Reads from one member's metrics whether another member is connected to it. A member may be healthy although this host
  * cannot reach it.
  */
+import { sleep } from '../../base/index.ts';
 import type { Sample } from '../../client/inspect/index.ts';
 import { type FoundMetrics, type MetricsDependencies, readMetricsOf } from './member-metrics.ts';
-import { sleep } from './sleep.ts';
 
 /**
  * A member whose metrics show which peers are connected to it. It must have a leader. The leader itself is the best

@@ -1,10 +1,9 @@
-import { childController, Deadline } from '../../base/index.ts';
+import { childController, Deadline, sleep, whenAborted } from '../../base/index.ts';
 import { type Client, ClientError } from '../../client/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { withOwnClients } from './connections.ts';
 import { isTransient } from './failures.ts';
 import { ELECTION_MS, type Probe, type ProbeOptions, probeEndpoint } from './probe.ts';
-import { sleep } from './sleep.ts';
 
 const MAX_CONNECTIONS = 5;
 /** How long to wait for a connection before another connection is tried in parallel. */
@@ -50,7 +49,7 @@ export async function probeAddress(
       return client;
     });
   const headStartMs = Math.min(HEAD_START_MS, access.requestTimeoutMs / MAX_CONNECTIONS);
-  const ended = new Promise((resolve) => signal.addEventListener('abort', resolve));
+
   const first = attempt(access, options);
   const attempts = [first];
   let picked: Probe | undefined;
@@ -61,7 +60,7 @@ export async function probeAddress(
       attempts.push(attempt(withNewConnection(attempts.length + 1), { ...options, electedBy }));
     }
     const overdue = Promise.all([first, sleep(deadline.remainingMs(), signal)]);
-    await Promise.race([Promise.all(attempts), ended, overdue]);
+    await Promise.race([Promise.all(attempts), whenAborted(signal), overdue]);
     picked = answers.find(isCurrent) ?? answers.toSorted(byRevision)[0];
     return picked ?? (await first);
   } finally {

@@ -1,11 +1,10 @@
-import { childController, type Deadline, utf8Encode } from '../../base/index.ts';
+import { childController, type Deadline, sleep, utf8Encode } from '../../base/index.ts';
 import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
 import type { ResponseHeader } from '../../protocol/wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { connectTo } from './connections.ts';
 import { ignoreDenial, isDenied, requestFailure } from './failures.ts';
 import { withResends } from './resend.ts';
-import { sleep } from './sleep.ts';
 import { type MemberStatus, readAlarms, readStatus } from './status.ts';
 import { hasOwnCorruptAlarm } from './status-alarms.ts';
 
@@ -60,34 +59,30 @@ export async function probeEndpoint(
 ): Promise<Probe | ClientError> {
   const client = await connectTo(access, endpoint).catch(requestFailure);
   if (client instanceof ClientError) return client;
-  const done = childController(signal);
+  using done = childController(signal);
   const bounds = (): CallBounds => ({ ...access.freshBounds(), signal: done.signal });
-  try {
-    const asking = readStatus(client, bounds()).catch(requestFailure);
-    // The read is sent in parallel with the status request, to save a round trip.
-    const reading = readLinearizable(client, bounds(), key).catch(requestFailure);
-    reading.catch(() => undefined);
-    const answer = await asking;
-    if (answer instanceof ClientError && !isDenied(answer)) return answer;
-    const status = answer instanceof ClientError ? undefined : answer;
-    const probe = { endpoint, client, status, header: status?.header };
-    if (hasOwnCorruptAlarm(status)) return { ...probe, doubt: 'it has a CORRUPT alarm' };
-    const hasNoLeader = status?.leader === 0n;
-    if (status?.isLearner) return { ...probe, doubt: 'it is a learner', isDoubtUsual: !hasNoLeader };
-    if (hasNoLeader) void sleep(electedBy?.remainingMs() ?? ELECTION_MS, done.signal).then(() => done.abort());
-    const read = await reading;
-    if (read instanceof ClientError)
-      return { ...probe, doubt: hasNoLeader ? 'it has no leader' : `a linearizable read failed: ${read.message}` };
-    const header = latestHeader(read, status);
-    if (status === undefined || status.alarms !== undefined) return { ...probe, header, doubt: undefined };
-    const alarms = await withResends({ ...access.freshBounds(), ...(signal && { signal }) }, (each) =>
-      readAlarms(client, each),
-    );
-    const doubt = alarmDoubt({ ...status, alarms });
-    return { ...probe, header, status: { ...status, alarms }, doubt, isDoubtUsual: alarms === undefined };
-  } finally {
-    done.abort();
-  }
+  const asking = readStatus(client, bounds()).catch(requestFailure);
+  // The read is sent in parallel with the status request, to save a round trip.
+  const reading = readLinearizable(client, bounds(), key).catch(requestFailure);
+  reading.catch(() => undefined);
+  const answer = await asking;
+  if (answer instanceof ClientError && !isDenied(answer)) return answer;
+  const status = answer instanceof ClientError ? undefined : answer;
+  const probe = { endpoint, client, status, header: status?.header };
+  if (hasOwnCorruptAlarm(status)) return { ...probe, doubt: 'it has a CORRUPT alarm' };
+  const hasNoLeader = status?.leader === 0n;
+  if (status?.isLearner) return { ...probe, doubt: 'it is a learner', isDoubtUsual: !hasNoLeader };
+  if (hasNoLeader) void sleep(electedBy?.remainingMs() ?? ELECTION_MS, done.signal).then(() => done.abort());
+  const read = await reading;
+  if (read instanceof ClientError)
+    return { ...probe, doubt: hasNoLeader ? 'it has no leader' : `a linearizable read failed: ${read.message}` };
+  const header = latestHeader(read, status);
+  if (status === undefined || status.alarms !== undefined) return { ...probe, header, doubt: undefined };
+  const alarms = await withResends({ ...access.freshBounds(), ...(signal && { signal }) }, (each) =>
+    readAlarms(client, each),
+  );
+  const doubt = alarmDoubt({ ...status, alarms });
+  return { ...probe, header, status: { ...status, alarms }, doubt, isDoubtUsual: alarms === undefined };
 }
 
 function alarmDoubt(status: MemberStatus): string | undefined {

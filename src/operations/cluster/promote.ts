@@ -1,4 +1,4 @@
-import { advice, Deadline, etcdctl, hint } from '../../base/index.ts';
+import { advice, Deadline, etcdctl, hint, sleep } from '../../base/index.ts';
 import { formatId } from '../../base/etcd/member-ids.ts';
 import { ClientError, hasReason } from '../../client/index.ts';
 import type { MemberPromoteResponse } from '../../protocol/wire/index.ts';
@@ -6,7 +6,6 @@ import type { ClusterAccess } from '../cluster-access.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { lacksQuorum, requestFailure } from './failures.ts';
 import { listMembers, memberName } from './members.ts';
-import { sleep } from './sleep.ts';
 import { problemText, surveyMembers } from './view.ts';
 
 const RETRY_MS = 1000;

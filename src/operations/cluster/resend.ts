@@ -1,6 +1,5 @@
-import { childController } from '../../base/index.ts';
+import { childController, sleep } from '../../base/index.ts';
 import type { CallBounds } from '../../client/index.ts';
-import { sleep } from './sleep.ts';
 
 /** The delays after which an unanswered request is sent again. */
 const RESEND_MS = [400, 800, 1600];
@@ -16,16 +15,12 @@ export async function withResends<T>(
   send: (bounds: CallBounds) => Promise<T>,
   delaysMs: readonly number[] = RESEND_MS,
 ): Promise<T> {
-  const done = childController(bounds.signal);
+  using done = childController(bounds.signal);
   const shared = { ...bounds, signal: done.signal };
   const first = send(shared);
   const resend = async (afterMs: number): Promise<T> => {
     await sleep(afterMs, done.signal);
     return done.signal.aborted ? first : send(shared).catch(() => first);
   };
-  try {
-    return await Promise.race([first, ...delaysMs.map(resend)]);
-  } finally {
-    done.abort();
-  }
+  return await Promise.race([first, ...delaysMs.map(resend)]);
 }

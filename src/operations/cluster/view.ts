@@ -1,4 +1,4 @@
-import { Deadline, sharedSignal } from '../../base/index.ts';
+import { Deadline, sharedSignal, sleep } from '../../base/index.ts';
 import { formatId } from '../../base/etcd/member-ids.ts';
 import { withoutScheme } from '../../base/etcd/member-urls.ts';
 import { type CallBounds, ClientError } from '../../client/index.ts';
@@ -8,7 +8,6 @@ import { type Reached, searchBehind } from './balanced.ts';
 import { connectTo } from './connections.ts';
 import { hasNoLeader, isDenied, requestFailure } from './failures.ts';
 import { isProxy, listMembers, type MemberDirectory, memberName } from './members.ts';
-import { sleep } from './sleep.ts';
 import { readStatus } from './status.ts';
 
 /** How long a member's advertised URLs are tried before the other endpoints are tried too. */

@@ -1,4 +1,4 @@
-import { hint } from '../../base/index.ts';
+import { hint, sleep } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
 import {
   type AnsweringMember,
@@ -9,7 +9,6 @@ import {
   showsDefragmentation,
   quotaOf,
   requestFailure,
-  sleep,
   surveyMembers,
   votersOf,
 } from '../cluster/index.ts';

@@ -1,4 +1,4 @@
-import { type Detail, etcdctl, hint } from '../../base/index.ts';
+import { type Detail, etcdctl, hint, sleep } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
 import { AlarmType } from '../../protocol/wire/index.ts';
 import {
@@ -13,7 +13,6 @@ import {
   problemText,
   readLinearizable,
   requestFailure,
-  sleep,
   surveyMembers,
   type UnaskedMember,
   votersOf,

@@ -1,6 +1,6 @@
-import { Deadline, type Detail, hint } from '../../base/index.ts';
+import { Deadline, type Detail, hint, sleep } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
-import { memberName, requestFailure, sleep, successorsOf } from '../cluster/index.ts';
+import { memberName, requestFailure, successorsOf } from '../cluster/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { DefragDependencies } from './dependencies.ts';
 import { memberLabel } from './report.ts';

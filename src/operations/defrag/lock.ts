@@ -3,10 +3,10 @@
  * needs no key and changes no revision. A full cluster grants no leases and stores no keys, but it does store alarms.
  * In a full cluster, the lock is therefore an additional NOSPACE alarm with a made-up member ID.
  */
-import { advice, Deadline, etcdctl, sharedSignal, warning } from '../../base/index.ts';
+import { advice, Deadline, etcdctl, sharedSignal, sleep, warning } from '../../base/index.ts';
 import { type CallBounds, type Client, ClientError, failedWith } from '../../client/index.ts';
 import { AlarmRequest_AlarmAction, type AlarmMember, AlarmType } from '../../protocol/wire/index.ts';
-import { isLockAlarm, newLockAlarmId, requestFailure, sleep } from '../cluster/index.ts';
+import { isLockAlarm, newLockAlarmId, requestFailure } from '../cluster/index.ts';
 import { type DefragDependencies, requestBounds } from './dependencies.ts';
 
 /** "defrag" in ASCII. */
@@ -65,6 +65,10 @@ export class DefragLock {
         Promise.all([LEASE_ID, this.#claimId].map((ID) => lease.leaseRevoke({ ID }, { deadline: this.#expiry }))),
       )
       .catch(() => undefined);
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.release();
   }
 
   async #tryLease(client: Client): Promise<boolean> {

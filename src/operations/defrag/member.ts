@@ -1,9 +1,9 @@
-import { Deadline, warning } from '../../base/index.ts';
+import { Deadline, sleep, warning } from '../../base/index.ts';
 import { type CallBounds, ClientError } from '../../client/index.ts';
 import { isTransient, mayHaveBeenApplied } from '../../client/outcome.ts';
 import { StatusCode } from '../../protocol/grpc/index.ts';
 import { supports } from '../../protocol/wire/releases.ts';
-import { type MemberStatus, readLinearizable, readStatus, requestFailure, sleep } from '../cluster/index.ts';
+import { type MemberStatus, readLinearizable, readStatus, requestFailure } from '../cluster/index.ts';
 import { type DefragDependencies, requestBounds, waitDeadline } from './dependencies.ts';
 import type { DefragMember } from './report.ts';
 import { describeTarget, MemberFailure, type Target } from './target.ts';

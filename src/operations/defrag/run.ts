@@ -1,6 +1,6 @@
-import { advice, etcdctl, hint, printable, warning } from '../../base/index.ts';
+import { advice, etcdctl, hint, printable, sleep, warning } from '../../base/index.ts';
 import { advisedReleases, mendedFaultsOf } from '../../ecosystem/upgrade/index.ts';
-import { quotaOf, sleep, withSizes } from '../cluster/index.ts';
+import { quotaOf, withSizes } from '../cluster/index.ts';
 import type { DefragDependencies } from './dependencies.ts';
 import { refusal } from './gate.ts';
 import { isLeader, type LeaderMove, moveLeadership } from './leader.ts';
@@ -75,16 +75,13 @@ export async function defragment(
     while (queue.waiting.length > 0) {
       if (members.at(-1)?.result === 'done') await sleep(options.waitBetweenMs, deps.signal);
       deps.signal.throwIfAborted();
-      let lock: DefragLock | undefined;
       try {
-        lock = isDryRun ? undefined : await queue.lock();
+        await using lock = isDryRun ? undefined : await queue.lock();
         await take(await queue.next(), lock);
       } catch (error) {
         if (!(error instanceof UnreachedMember)) throw error;
         unreached.push(error);
         members.push(error.outcome);
-      } finally {
-        await lock?.release();
       }
     }
     failure = unreached.pop() ?? (isDryRun ? undefined : queue.elsewhere?.error());

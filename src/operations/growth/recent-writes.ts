@@ -1,5 +1,5 @@
 /** Reads the latest changes from the history, to see what is being written. */
-import { allKeys, childController } from '../../base/index.ts';
+import { allKeys, childController, Timer } from '../../base/index.ts';
 import type { Event, KeyValue } from '../../protocol/wire/index.ts';
 import type { AnsweringMember, MetricsDependencies } from '../cluster/index.ts';
 
@@ -36,24 +36,19 @@ export async function readRecentWrites(
   const last = status.header?.revision ?? 0n;
   const { key, range_end: rangeEnd } = allKeys();
   const spec = { key, rangeEnd, startRevision: last - BigInt(revisions) + 1n };
-  const done = childController(access.freshBounds().signal);
-  const timer = setTimeout(() => done.abort(), access.requestTimeoutMs);
+  using done = childController(access.freshBounds().signal);
+  using _timer = new Timer(access.requestTimeoutMs, () => done.abort());
   const events: Event[] = [];
-  try {
-    for await (const update of client.watch.watch(spec, { signal: done.signal })) {
-      for (const event of update.events) if ((event.kv?.mod_revision ?? 0n) <= last) events.push(event);
-      if ((update.events.at(-1)?.kv?.mod_revision ?? 0n) < last) continue;
-      return {
-        bytesPerRevision: totalSize(events) / revisions,
-        historyBytesPerRevision: totalSize(withoutNewKeys(events)) / revisions,
-        busiest: busiestOf(events),
-      };
-    }
-    return undefined;
-  } finally {
-    clearTimeout(timer);
-    done.abort();
+  for await (const update of client.watch.watch(spec, { signal: done.signal })) {
+    for (const event of update.events) if ((event.kv?.mod_revision ?? 0n) <= last) events.push(event);
+    if ((update.events.at(-1)?.kv?.mod_revision ?? 0n) < last) continue;
+    return {
+      bytesPerRevision: totalSize(events) / revisions,
+      historyBytesPerRevision: totalSize(withoutNewKeys(events)) / revisions,
+      busiest: busiestOf(events),
+    };
   }
+  return undefined;
 }
 
 function withoutNewKeys(events: readonly Event[]): Event[] {

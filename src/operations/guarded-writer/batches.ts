@@ -1,4 +1,4 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { nextTurn } from '../../base/index.ts';
 import { failedWith, TOO_MANY_BYTES } from '../../client/index.ts';
 
 /** etcd's default for `--max-txn-ops`. */

@@ -1,7 +1,7 @@
-import type { KeyRange } from '../../base/index.ts';
+import { type KeyRange, sleep } from '../../base/index.ts';
 import type { CallBounds, Client, WatchUpdate } from '../../client/index.ts';
 import { keyAfter } from '../../client/pages/pages.ts';
-import { reachesGrpcProxy, sleep } from '../cluster/index.ts';
+import { reachesGrpcProxy } from '../cluster/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { Store } from './store.ts';
 

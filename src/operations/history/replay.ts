@@ -107,7 +107,7 @@ class Replay {
   }
 
   async #watch(client: Client, signal: AbortSignal | undefined): Promise<End> {
-    const stop = childController(signal);
+    using stop = childController(signal);
     const poller = new Poller(this.#store, client, this.#range);
     let end: End | undefined;
     this.#isCreated = false;
@@ -119,21 +119,17 @@ class Replay {
       );
     const { key, range_end: rangeEnd } = this.#watchesAll ? ALL_KEYS : this.#range;
     const spec = { key, rangeEnd, startRevision: this.#next, prevKv: this.#range.withPrevious ?? false };
-    try {
-      for await (const update of client.watch.watch(spec, {
-        signal: stop.signal,
-        yieldCreated: true,
-        packsEvents: true,
-        detectsMember: true,
-      })) {
-        const result = this.#take(update, poller);
-        if (result !== undefined) return result;
-      }
-      if (end === undefined) throw stop.signal.reason;
-      return end;
-    } finally {
-      stop.abort();
+    for await (const update of client.watch.watch(spec, {
+      signal: stop.signal,
+      yieldCreated: true,
+      packsEvents: true,
+      detectsMember: true,
+    })) {
+      const result = this.#take(update, poller);
+      if (result !== undefined) return result;
     }
+    if (end === undefined) throw stop.signal.reason;
+    return end;
   }
 
   #take(update: WatchUpdate, poller: Poller): End | undefined {

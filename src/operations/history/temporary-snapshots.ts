@@ -88,4 +88,8 @@ export class TemporarySnapshots {
   close(): void {
     for (const database of this.#releases.keys()) this.discard(database);
   }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
 }

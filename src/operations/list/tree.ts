@@ -53,19 +53,15 @@ export async function* treeOf(
   list: AsyncIterable<ListEntry>,
   options: TreeOptions,
 ): AsyncGenerator<TreeEntry, undefined> {
-  const spool = new Spool({ memoryBytes: MEMORY_BYTES });
-  try {
-    const tree = new Tree(options, spool);
-    let previous: ListEntry | undefined;
-    for await (const entry of list) {
-      if (previous !== undefined) tree.add(previous, entry);
-      previous = entry;
-    }
-    if (previous !== undefined) tree.add(previous, undefined);
-    yield* tree.entries();
-  } finally {
-    spool.close();
+  using spool = new Spool({ memoryBytes: MEMORY_BYTES });
+  const tree = new Tree(options, spool);
+  let previous: ListEntry | undefined;
+  for await (const entry of list) {
+    if (previous !== undefined) tree.add(previous, entry);
+    previous = entry;
   }
+  if (previous !== undefined) tree.add(previous, undefined);
+  yield* tree.entries();
 }
 
 class Tree {

@@ -1,6 +1,5 @@
-import { setImmediate } from 'node:timers/promises';
 import type { JsonObject } from '../../base/parse-json.ts';
-import { groupBy, type KeyRange, prefixRange, printable, utf8Encode } from '../../base/index.ts';
+import { groupBy, type KeyRange, nextTurn, prefixRange, printable, utf8Encode } from '../../base/index.ts';
 import { collectGarbage } from '../../base/process/garbage.ts';
 import { ClientError } from '../../client/index.ts';
 import { StatusCode } from '../../protocol/grpc/index.ts';
@@ -124,7 +123,7 @@ export async function buildManifests<Item>(
     }
 
     // Bun frees the memory of dead objects only between turns of the event loop.
-    if (at > 0 && at % OBJECTS_PER_TURN === 0) await setImmediate();
+    if (at > 0 && at % OBJECTS_PER_TURN === 0) await nextTurn();
     if (at > 0 && at % OBJECTS_PER_COLLECTION === 0) collectGarbage();
     // A stored kind or field proves that the API server has it.
     const proven = mayBeNewer ? target.provenRelease(entries.map(({ object }) => object)) : undefined;

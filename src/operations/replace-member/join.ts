@@ -1,5 +1,5 @@
 /** The steps by which the new member joins as a learner or, with etcd before 3.4, as a voter. */
-import { assert, Deadline, etcdctl, hint, printable } from '../../base/index.ts';
+import { assert, Deadline, etcdctl, hint, printable, sleep } from '../../base/index.ts';
 import { formatId } from '../../base/etcd/member-ids.ts';
 import type { Member } from '../../protocol/wire/index.ts';
 import {
@@ -8,7 +8,6 @@ import {
   problemText,
   promoteMember,
   provesQuorum,
-  sleep,
   viewCluster,
 } from '../cluster/index.ts';
 import { OperationError } from '../../base/operation-error.ts';

@@ -1,9 +1,9 @@
-import { Deadline, messageOf, type ShellCommand } from '../../base/index.ts';
+import { Deadline, messageOf, type ShellCommand, sleep } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { type Client, ClientError, failedWith } from '../../client/index.ts';
 import { mayHaveBeenApplied } from '../../client/outcome.ts';
 import type { MemberAddResponse, MemberListResponse, MemberRemoveResponse } from '../../protocol/wire/index.ts';
-import { type MetricsDependencies, readLinearizable, requestFailure, sleep } from '../cluster/index.ts';
+import { type MetricsDependencies, readLinearizable, requestFailure } from '../cluster/index.ts';
 
 export type ReplaceEvent =
   | { readonly kind: 'step' | 'waiting'; readonly text: string }

@@ -1,4 +1,5 @@
 import { childController, hint, prefixRange } from '../../base/index.ts';
+import { retry } from '../../base/waiting/retry.ts';
 import { isCompacted } from '../../client/pages/pages.ts';
 import type { Database } from '../../offline/snapshot/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
@@ -131,29 +132,21 @@ export async function findLargestKeys(dependencies: ReadDependencies, options: R
 }
 
 /** If the latest revision is compacted while it is read, `scan` runs once more, at a later revision. */
-async function scanCluster(
+function scanCluster(
   dependencies: ReadDependencies,
   reader: KeyReader,
   { revision = 0n, filterOf }: Selection,
   scan: (source: ScanSource) => Promise<Usage>,
 ): Promise<Usage> {
-  for (let attempt = 1; ; attempt++) {
-    try {
-      return await scan(
-        await narrow(
-          clusterKeys(dependencies, () => reader, revision),
-          filterOf,
-        ),
-      );
-    } catch (cause) {
-      if (!isCompacted(cause) || revision > 0n) throw cause;
-      if (attempt === 1) continue;
-      throw new OperationError('compacted', 'the history was compacted twice while the keys were read', {
-        details: [hint`ask for a smaller prefix; du --history reads a snapshot, so a compaction cannot interrupt it`],
-        cause,
-      });
-    }
-  }
+  const exhausted = (cause: unknown): Error =>
+    new OperationError('compacted', 'the history was compacted twice while the keys were read', {
+      details: [hint`ask for a smaller prefix; du --history reads a snapshot, so a compaction cannot interrupt it`],
+      cause,
+    });
+  return retry({ attempts: 2, when: (error) => isCompacted(error) && revision <= 0n, exhausted }, async () => {
+    const keys = clusterKeys(dependencies, () => reader, revision);
+    return scan(await narrow(keys, filterOf));
+  });
 }
 
 interface HistoryDependencies extends ReadDependencies {

@@ -1,7 +1,7 @@
+import { sleep } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { type Client, ClientError } from '../../client/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
-import { sleep } from '../cluster/index.ts';
 import {
   connectCurrent,
   type PastDependencies,

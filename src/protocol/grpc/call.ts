@@ -23,8 +23,8 @@ export class StreamingCall<Req, Res> implements Call<Req, Res> {
     this.#method = method;
     this.#maxSendBytes = maxSendBytes;
     this.#queue = new MessageQueue({ pause: () => this.#exchange?.pause(), resume: () => this.#exchange?.resume() });
-    const headers = settledLater<Metadata>();
-    const status = settledLater<Status>();
+    const headers = Promise.withResolvers<Metadata>();
+    const status = Promise.withResolvers<Status>();
     this.headers = headers.promise;
     this.status = status.promise;
     // Prevents an unhandled rejection if the caller does not use `headers`: the iterator and the status report the
@@ -109,14 +109,4 @@ export class StreamingCall<Req, Res> implements Call<Req, Res> {
 
 function statusOfError(error: GrpcError | undefined, received: Status): Status {
   return error === undefined ? received : { ...received, code: error.code, details: error.details };
-}
-
-function settledLater<T>(): { promise: Promise<T>; resolve(value: T): void; reject(error: Error): void } {
-  let resolve!: (value: T) => void;
-  let reject!: (error: Error) => void;
-  const promise = new Promise<T>((accept, refuse) => {
-    resolve = accept;
-    reject = refuse;
-  });
-  return { promise, resolve, reject };
 }

@@ -47,7 +47,7 @@ export class Connection {
   readonly peer: string;
   /** Resolves to undefined once the connection is established, or to the failure if it is lost before that. */
   readonly settled: Promise<TransportFailure | undefined>;
-  #settle!: (failure: TransportFailure | undefined) => void;
+  readonly #settle: (failure: TransportFailure | undefined) => void;
   readonly #socket: ClientSocket;
   readonly #handshake: Handshake;
   readonly #keepAlive: KeepAlive | undefined;
@@ -63,9 +63,7 @@ export class Connection {
     this.peer = peer;
     this.listener = listener;
     this.#socket = socket;
-    this.settled = new Promise((resolve) => {
-      this.#settle = resolve;
-    });
+    ({ promise: this.settled, resolve: this.#settle } = Promise.withResolvers<TransportFailure | undefined>());
     // Create the Handshake before the HTTP/2 session, so that its socket listeners run first. It records why the
     // connection failed before the session closes the calls.
     this.#handshake = new Handshake(socket, setup.address, peer, (error) => this.#end(this.#explain(error)));

@@ -1,4 +1,4 @@
-import { MAX_TIMER_MS } from '../../base/index.ts';
+import { Timer } from '../../base/index.ts';
 
 /** The operations of a connection that KeepAlive uses. */
 export interface Pinged {
@@ -22,7 +22,7 @@ export interface KeepAliveTimes {
 export class KeepAlive {
   readonly #pinged: Pinged;
   readonly #times: KeepAliveTimes;
-  #timer: NodeJS.Timeout | undefined;
+  #timer: Timer | undefined;
   #bytesSeen = 0;
   /**
    * The time at which the unanswered PING was sent. `stop` must not clear it. Otherwise a series of short calls would
@@ -98,11 +98,11 @@ export class KeepAlive {
 
   #schedule(delayMs: number, step: () => void): void {
     this.#cancelTimer();
-    this.#timer = setTimeout(step, Math.min(delayMs, MAX_TIMER_MS)).unref();
+    this.#timer = new Timer(delayMs, step).unref();
   }
 
   #cancelTimer(): void {
-    clearTimeout(this.#timer);
+    this.#timer?.cancel();
     this.#timer = undefined;
   }
 }

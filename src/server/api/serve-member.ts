@@ -1,5 +1,5 @@
 import type { Server } from 'node:http';
-import { type Clock, type LogSink, messageOf, systemClock } from '../../base/index.ts';
+import { childController, type Clock, type LogSink, messageOf, sleep, systemClock } from '../../base/index.ts';
 import { type Address, Channel, GrpcError, StatusCode, type Transport } from '../../protocol/grpc/index.ts';
 import { GrpcServer, openPipe, type Outcome } from '../../protocol/grpc/server/index.ts';
 import { EtcdError, etcdErrors } from '../../protocol/wire/etcd-error.ts';
@@ -95,7 +95,7 @@ export async function serveMember(member: MemberApi, options: ServeOptions & Ear
       // Stop accepting clients, and let the calls in progress finish. As in etcd, the metrics listeners stay open
       // meanwhile and still answer health probes.
       void gate.shutClients();
-      await Promise.all([within(graceMs, connections.drain()), server.drain(graceMs, etcdErrors.stopped())]);
+      await Promise.all([atMost(graceMs, connections.drain()), server.drain(graceMs, etcdErrors.stopped())]);
     }
     const closed = gate.close();
     await server.stop();
@@ -140,14 +140,9 @@ function byProtocol(server: GrpcServer, http1: Server): Take {
 }
 
 /** Resolves when `done` resolves or the timeout expires. */
-function within(timeoutMs: number, done: Promise<void>): Promise<void> {
-  return new Promise((resolve) => {
-    const cancel = systemClock.after(timeoutMs, resolve);
-    void done.then(() => {
-      cancel();
-      resolve();
-    });
-  });
+async function atMost(timeoutMs: number, done: Promise<void>): Promise<void> {
+  using over = childController();
+  await Promise.race([done, sleep(timeoutMs, over.signal, systemClock)]);
 }
 
 function registerServices(

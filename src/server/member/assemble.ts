@@ -1,5 +1,5 @@
 import { adviceText } from '../../base/advice/render.ts';
-import { etcdutl, isError } from '../../base/index.ts';
+import { asError, etcdutl } from '../../base/index.ts';
 import { openTokenProvider } from '../auth/index.ts';
 import type { LogSink } from '../../base/index.ts';
 import { Metrics } from '../metrics/index.ts';
@@ -47,14 +47,7 @@ interface Origin {
 class DeferredRefs {
   core: Core | undefined;
   state: State | undefined;
-  readonly ended: Promise<Error>;
-  end: (reason: Error) => void = () => undefined;
-
-  constructor() {
-    this.ended = new Promise((resolve) => {
-      this.end = resolve;
-    });
-  }
+  readonly ended = Promise.withResolvers<Error>();
 }
 
 /**
@@ -106,7 +99,7 @@ export async function assemble(options: MemberOptions): Promise<Parts> {
       link,
       service,
       appliedWaits,
-      ended: late.end,
+      ended: late.ended.resolve,
     });
     late.core = core;
     const context = new RpcContext(core);
@@ -114,7 +107,13 @@ export async function assemble(options: MemberOptions): Promise<Parts> {
     const isSingle =
       isForced || (bootstrap ? bootstrap.initialMembers.length === 1 : state.roster.members.length === 1);
     const isNew = initialMembers.length > 0;
-    return { core, context, storage, start: isSingle ? 'single' : isNew ? 'new' : 'existing', ended: late.ended };
+    return {
+      core,
+      context,
+      storage,
+      start: isSingle ? 'single' : isNew ? 'new' : 'existing',
+      ended: late.ended.promise,
+    };
   } catch (error) {
     await storage.abandon();
     throw error;
@@ -126,7 +125,7 @@ async function originOf(
   { log, late, metrics }: { readonly log: LogSink; readonly late: DeferredRefs; readonly metrics: Metrics },
 ): Promise<Origin> {
   const { storage: place, clock, maxSnapFiles = 5, maxWalFiles = 5 } = options;
-  const failed = (error: unknown): void => late.end(isError(error) ? error : new Error(String(error)));
+  const failed = (error: unknown): void => late.ended.resolve(asError(error));
   const storageOptions = { storage: place, clock, log, metrics, maxSnapFiles, maxWalFiles, failed };
   if (DiskStorage.exists(storageOptions)) {
     const storage = DiskStorage.reopen(storageOptions);
@@ -215,7 +214,7 @@ function receiverOf(late: DeferredRefs): { -readonly [K in keyof PeerReceiver]: 
     message: (m) => late.core?.driver.receive(m),
     snapshot: (m, image) => late.core?.snapshots.receive(m, image) ?? Promise.reject(etcdErrors.stopped()),
     unreachable: (id) => late.core?.driver.reportUnreachable(id),
-    removed: () => late.end(new MemberRemovedError()),
+    removed: () => late.ended.resolve(new MemberRemovedError()),
     isRemoved: (id) => late.state?.roster.isRemoved(id) ?? false,
     service: NO_SERVICE,
   };

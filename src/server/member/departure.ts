@@ -1,9 +1,8 @@
-import { type CancelSignal, messageOf } from '../../base/index.ts';
+import { type CancelSignal, messageOf, sleep } from '../../base/index.ts';
 import { formatId } from '../../base/etcd/member-ids.ts';
 import { etcdErrors } from '../../protocol/wire/etcd-error.ts';
 import type { Core } from './core.ts';
 import type { RpcContext } from './rpc/context.ts';
-import { pause } from './rpc/leader-call.ts';
 import { moveLeader } from './rpc/maintenance.ts';
 
 /** As in etcd, a member keeps running for at most this long after its removal from the cluster. */
@@ -34,7 +33,7 @@ export async function handOver(context: RpcContext, { signal, canLead = () => tr
     await moveLeader(context, oldest.id, signal, (lead) => lead !== 0n && lead !== state.memberId);
     // Keep running for one heartbeat interval. The other members send their proposals to this member until they hear
     // from the new leader, and this member has to forward them.
-    await pause(core, core.limits.heartbeatMs, signal);
+    await sleep(core.limits.heartbeatMs, signal, core.clock);
   } catch (error) {
     // The member was killed meanwhile.
     if (core.isStopped) return;
@@ -50,5 +49,5 @@ export async function handOver(context: RpcContext, { signal, canLead = () => tr
  */
 export async function announceRemoval(core: Core, removedAtMs: number, { signal }: Departure): Promise<void> {
   if (core.leadership.isSelf)
-    await pause(core, Math.max(0, removedAtMs + REMOVAL_GRACE_MS - core.clock.nowMs()), signal);
+    await sleep(Math.max(0, removedAtMs + REMOVAL_GRACE_MS - core.clock.nowMs()), signal, core.clock);
 }

@@ -1,5 +1,4 @@
-import { setImmediate } from 'node:timers/promises';
-import { type Clock, systemClock } from '../../base/index.ts';
+import { type Clock, nextTurn, systemClock } from '../../base/index.ts';
 import type { Page } from './page.ts';
 
 /**
@@ -48,7 +47,7 @@ export async function runSteps<T>(steps: Generator<unknown, T>, options: StepOpt
       if (step.done) return step.value;
       if (clock.nowMs() < turnEnds) continue;
       onTurn?.();
-      await setImmediate();
+      await nextTurn();
       signal?.throwIfAborted();
       turnEnds = clock.nowMs() + TURN_MS;
     }

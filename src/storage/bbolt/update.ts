@@ -20,12 +20,8 @@ import { WriteBucket } from './write-bucket.ts';
  * @throws BboltError, FileError, and any error that `change` throws
  */
 export function updateFile<T>(path: string, change: (root: WriteBucket) => T, files: FileSystem = nodeFiles): T {
-  const file = files.open(path, 'update');
-  try {
-    return update(file, change);
-  } finally {
-    file.close();
-  }
+  using file = files.open(path, 'update');
+  return update(file, change);
 }
 
 /** Like `updateFile`, for a file that is already open for update. Does not close it. */

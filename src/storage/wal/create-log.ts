@@ -71,23 +71,19 @@ function removeStaging(files: FileSystem, staging: string): void {
 }
 
 function writeFirstSegment(files: FileSystem, path: string, { metadata, segmentBytes, start }: NewLog): void {
-  const file = files.open(path, 'replace');
-  try {
-    // Node has no fallocate. etcd also uses truncate where the file system does not support fallocate.
-    file.truncate(segmentBytes);
-    const encoder = new RecordEncoder();
-    const buffer = new PageBuffer(file, 0);
-    buffer.append(encoder.encode(RecordType.CRC));
-    buffer.append(encoder.encode(RecordType.METADATA, metadata));
-    buffer.append(encoder.encode(RecordType.SNAPSHOT, encodeSnapshotMark(EMPTY_SNAPSHOT)));
-    if (start) {
-      const { index: commit, term } = start;
-      buffer.append(encoder.encode(RecordType.SNAPSHOT, encodeSnapshotMark(start)));
-      buffer.append(encoder.encode(RecordType.STATE, encodeHardState({ term, vote: 0n, commit })));
-    }
-    buffer.flush();
-    file.fsync();
-  } finally {
-    file.close();
+  using file = files.open(path, 'replace');
+  // Node has no fallocate. etcd also uses truncate where the file system does not support fallocate.
+  file.truncate(segmentBytes);
+  const encoder = new RecordEncoder();
+  const buffer = new PageBuffer(file, 0);
+  buffer.append(encoder.encode(RecordType.CRC));
+  buffer.append(encoder.encode(RecordType.METADATA, metadata));
+  buffer.append(encoder.encode(RecordType.SNAPSHOT, encodeSnapshotMark(EMPTY_SNAPSHOT)));
+  if (start) {
+    const { index: commit, term } = start;
+    buffer.append(encoder.encode(RecordType.SNAPSHOT, encodeSnapshotMark(start)));
+    buffer.append(encoder.encode(RecordType.STATE, encodeHardState({ term, vote: 0n, commit })));
   }
+  buffer.flush();
+  file.fsync();
 }

@@ -92,12 +92,8 @@ function firstProblem(record: Uint8Array): FieldReader['problem'] {
  */
 export function isFinalHardState(files: FileSystem, { path, offset }: WalPosition, crc: number): boolean {
   const bytes = new Uint8Array(4 * MAX_HARD_STATE_BYTES);
-  const file = files.open(path, 'read');
-  try {
-    readFully(file, bytes, offset + FRAME_HEADER_BYTES);
-  } finally {
-    file.close();
-  }
+  using file = files.open(path, 'read');
+  readFully(file, bytes, offset + FRAME_HEADER_BYTES);
   const reader = new FieldReader(bytes);
   const [, type, , expected] = Array.from({ length: 5 }, () => reader.varint());
   // The data's length is next, and has one byte.

@@ -108,30 +108,22 @@ export function readSnapshotMarks(files: FileSystem, directory: string, rules = 
 
 /** Reads the member and cluster ids from the start of the log's oldest segment. Throws `WalError`. */
 export function readMemberIds(files: FileSystem, directory: string): MemberIds | undefined {
-  const reader = new RecordReader(files, [listSegments(files, directory)[0]]);
-  try {
-    for (let record = reader.next(); record; record = reader.next()) {
-      if (record.type === RecordType.METADATA) return decodeMemberIds(record.data, record.position.path);
-    }
-    return undefined;
-  } finally {
-    reader.close();
+  using reader = new RecordReader(files, [listSegments(files, directory)[0]]);
+  for (let record = reader.next(); record; record = reader.next()) {
+    if (record.type === RecordType.METADATA) return decodeMemberIds(record.data, record.position.path);
   }
+  return undefined;
 }
 
 /** The first leader of a cluster has term 2, so only `snapshot restore` records a snapshot of term 1. Throws `WalError`. */
 export function beginsWithRestore(files: FileSystem, directory: string): boolean {
-  const reader = new RecordReader(files, [listSegments(files, directory)[0]]);
-  try {
-    for (let record = reader.next(); record; record = reader.next()) {
-      if (record.type === RecordType.ENTRY && decodeEntry(record.data, record.position).term > 1n) return false;
-      if (record.type === RecordType.SNAPSHOT && decodeSnapshotMark(record.data, record.position).term === 1n)
-        return true;
-    }
-    return false;
-  } finally {
-    reader.close();
+  using reader = new RecordReader(files, [listSegments(files, directory)[0]]);
+  for (let record = reader.next(); record; record = reader.next()) {
+    if (record.type === RecordType.ENTRY && decodeEntry(record.data, record.position).term > 1n) return false;
+    if (record.type === RecordType.SNAPSHOT && decodeSnapshotMark(record.data, record.position).term === 1n)
+      return true;
   }
+  return false;
 }
 
 /**
@@ -144,11 +136,7 @@ function scan(
   rules: ReadRules,
   take: (record: LogRecord) => void,
 ): RecordReader {
-  const reader = new RecordReader(files, segments, rules);
-  try {
-    for (let record = reader.next(); record; record = reader.next()) take(record);
-  } finally {
-    reader.close();
-  }
+  using reader = new RecordReader(files, segments, rules);
+  for (let record = reader.next(); record; record = reader.next()) take(record);
   return reader;
 }

@@ -86,6 +86,10 @@ export class RecordReader {
     this.#file.close();
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   #advance(): boolean {
     const segment = this.#segments[this.#current + 1];
     if (!segment) return false;

@@ -1,6 +1,6 @@
 import { type FileSystem, type LogSink, readFully, writeFully } from '../../base/index.ts';
 import { WalError } from './errors.ts';
-import { listSegments } from './names.ts';
+import { listSegments, type Segments } from './names.ts';
 import { RecordReader, type TornTail } from './record-reader.ts';
 import { RecordType } from './records.ts';
 
@@ -23,20 +23,7 @@ export function repairLog(files: FileSystem, directory: string, log: LogSink = (
   const segments = listSegments(files, directory);
   const last = segments.at(-1) ?? segments[0];
   log({ level: 'info', message: 'repairing', fields: { path: last.path } });
-  const reader = new RecordReader(files, [last]);
-  // The first segment gets its name only when its snapshot record is durable, so no crash can tear it before that.
-  let hasStart = last.sequence > 0n;
-  try {
-    for (let record = reader.next(); record; record = reader.next()) {
-      // The checksum does not cover the type. After such a record, the rest of the log may only look torn.
-      if (!TYPES.has(record.type))
-        throw new WalError('corrupt', `unexpected block type ${record.type}`, record.position);
-      hasStart ||= record.type === RecordType.SNAPSHOT;
-    }
-  } finally {
-    reader.close();
-  }
-  const torn = reader.tornTail;
+  const { torn, hasStart } = readToEnd(files, last);
   if (!torn) return undefined;
   if (torn.offset === 0 && segments.length === 1)
     throw new WalError('corrupt', 'wal: no whole record in the log', torn);
@@ -47,6 +34,18 @@ export function repairLog(files: FileSystem, directory: string, log: LogSink = (
   return { torn, brokenPath };
 }
 
+function readToEnd(files: FileSystem, segment: Segments[number]): { torn: TornTail | undefined; hasStart: boolean } {
+  using reader = new RecordReader(files, [segment]);
+  // The first segment gets its name only when its snapshot record is durable, so no crash can tear it before that.
+  let hasStart = segment.sequence > 0n;
+  for (let record = reader.next(); record; record = reader.next()) {
+    // The checksum does not cover the type. After such a record, the rest of the log may only look torn.
+    if (!TYPES.has(record.type)) throw new WalError('corrupt', `unexpected block type ${record.type}`, record.position);
+    hasStart ||= record.type === RecordType.SNAPSHOT;
+  }
+  return { torn: reader.tornTail, hasStart };
+}
+
 function freePath(files: FileSystem, path: string): string {
   if (!files.stat(path)) return path;
   let n = 2;
@@ -55,23 +54,17 @@ function freePath(files: FileSystem, path: string): string {
 }
 
 function cutOff(files: FileSystem, directory: string, torn: TornTail, brokenPath: string): void {
-  const segment = files.open(torn.path, 'update');
-  try {
-    const copy = files.open(brokenPath, 'create');
-    try {
-      const chunk = new Uint8Array(COPY_BYTES);
-      for (let at = 0, count = 0; (count = readFully(segment, chunk, at)) > 0; at += count) {
-        writeFully(copy, chunk.subarray(0, count), at);
-      }
-      copy.fsync();
-    } finally {
-      copy.close();
+  using segment = files.open(torn.path, 'update');
+  {
+    using copy = files.open(brokenPath, 'create');
+    const chunk = new Uint8Array(COPY_BYTES);
+    for (let at = 0, count = 0; (count = readFully(segment, chunk, at)) > 0; at += count) {
+      writeFully(copy, chunk.subarray(0, count), at);
     }
-    // The copy's directory entry must be durable before the original changes.
-    files.syncDirectory(directory);
-    segment.truncate(torn.offset);
-    segment.fsync();
-  } finally {
-    segment.close();
+    copy.fsync();
   }
+  // The copy's directory entry must be durable before the original changes.
+  files.syncDirectory(directory);
+  segment.truncate(torn.offset);
+  segment.fsync();
 }

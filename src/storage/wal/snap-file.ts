@@ -21,12 +21,10 @@ export interface Snapshot {
 export function writeSnapFile(files: FileSystem, directory: string, snapshot: Snapshot): string {
   const { bytes, path, temporary } = planSnapFile(directory, snapshot);
   try {
-    const file = files.open(temporary, 'replace');
-    try {
+    {
+      using file = files.open(temporary, 'replace');
       writeFully(file, bytes, 0);
       file.fsync();
-    } finally {
-      file.close();
     }
     files.rename(temporary, path);
   } catch (error) {
@@ -40,12 +38,10 @@ export function writeSnapFile(files: FileSystem, directory: string, snapshot: Sn
 /** Like `writeSnapFile`, without blocking. If it fails, the member ends, and its next start removes the temporary file. */
 export async function writeSnapFileAsync(files: FileSystem, directory: string, snapshot: Snapshot): Promise<void> {
   const { bytes, path, temporary } = planSnapFile(directory, snapshot);
-  const file = files.open(temporary, 'replace');
-  try {
+  {
+    using file = files.open(temporary, 'replace');
     writeFully(file, bytes, 0);
     await file.fdatasyncAsync();
-  } finally {
-    file.close();
   }
   files.rename(temporary, path);
   await files.syncDirectoryAsync(directory);
@@ -111,14 +107,10 @@ export function readNewestSnapFile(
 const emptyConfState = (): ConfState => ({ voters: [], learners: [], voters_outgoing: [], learners_next: [] });
 
 function readFile(files: FileSystem, path: string): Uint8Array {
-  const file = files.open(path, 'read');
-  try {
-    const size = file.size();
-    if (size > MAX_FILE_BYTES)
-      throw new WalError('corrupt', `snap: file is too large (${size} bytes): in file '${path}'`);
-    const bytes = new Uint8Array(size);
-    return bytes.subarray(0, readFully(file, bytes, 0));
-  } finally {
-    file.close();
-  }
+  using file = files.open(path, 'read');
+  const size = file.size();
+  if (size > MAX_FILE_BYTES)
+    throw new WalError('corrupt', `snap: file is too large (${size} bytes): in file '${path}'`);
+  const bytes = new Uint8Array(size);
+  return bytes.subarray(0, readFully(file, bytes, 0));
 }

@@ -90,6 +90,10 @@ class FaultyFile implements File {
     this.#inner.close();
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   get #isArmed(): boolean {
     return existsSync(this.#fault.armed);
   }

@@ -3,8 +3,11 @@ import { nodeFiles } from '../../../src/base/files/node-files.ts';
 import { statFiles } from '../../../src/base/files/system-files.ts';
 import { type File, FileError } from '../../../src/base/index.ts';
 
-/** `once`: only that call fails. `for good`: that call keeps failing on that file. `killed`: all later calls fail. */
-export type FileFault = 'once' | 'for good' | 'killed';
+/**
+ * `once`: only that call fails. `for good`: that call keeps failing on that file. `killed`: all later calls fail.
+ * `with closes`: that call fails, and every later close reports an error too, as on NFS.
+ */
+export type FileFault = 'once' | 'for good' | 'killed' | 'with closes';
 
 const REASON = 'input/output error';
 
@@ -21,13 +24,17 @@ export async function withFailingCall<Result>(
   };
   const failing = (file: File): File =>
     new Proxy(file, {
-      get(target, name: string) {
+      get(target, key) {
+        const name = key === Symbol.dispose ? 'close' : String(key);
         const value = Reflect.get(target, name);
         if (typeof value !== 'function') return value;
         const call = (...args: unknown[]): unknown => {
           // A failed close would leak the descriptor into the next test.
           if (name !== 'close') step(name, file.path);
-          return value.apply(target, args);
+          const result = value.apply(target, args);
+          if (name === 'close' && fault === 'with closes' && calls.length > at)
+            throw new FileError(name, file.path, 'EIO', REASON);
+          return result;
         };
         return name.endsWith('Async') ? async (...args: unknown[]) => call(...args) : call;
       },

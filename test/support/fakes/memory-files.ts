@@ -368,6 +368,10 @@ class MemoryFile implements File {
     this.#open = false;
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   #step(operation: string, writes = false): boolean {
     if (!this.#open || (writes && !this.#writable)) throw failure(operation, this.path, 'EBADF');
     return this.#files.step(operation, this.path);

@@ -2,14 +2,14 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, it } from 'vitest';
+import { Semaphore } from '../../../src/base/waiting/semaphore.ts';
 import { type CallBounds, within } from '../../../src/client/index.ts';
-import { CreationQueue } from '../../../src/client/watch/index.ts';
 
 setFlagsFromString('--expose-gc');
 const collectGarbage: () => void = runInNewContext('gc');
 
 const connecting = new Promise<never>(() => undefined);
-const creations = new CreationQueue();
+const creations = new Semaphore(100);
 for (let slot = 0; slot < 100; slot++) void creations.acquire({});
 
 it.each([

@@ -1,5 +1,5 @@
 import { randomFillSync } from 'node:crypto';
-import { messageOf } from '../../../base/index.ts';
+import { messageOf, sleep } from '../../../base/index.ts';
 import type { Init, PutRequest } from '../../../protocol/wire/index.ts';
 import { Latencies, type LoadResult } from './latencies.ts';
 import { RateLimiter } from './rate-limiter.ts';
@@ -78,8 +78,6 @@ async function putAll({ clients }: LoadPlan, total: number, stop: AbortSignal, p
   await Promise.all(Array.from({ length: clients }, client));
 }
 
-const tick = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 1));
-
 async function putAtRate({ clients }: LoadPlan, rate: Rate, stop: AbortSignal, putOne: PutOne): Promise<void> {
   const startMs = performance.now();
   const limiter = new RateLimiter(rate.perSecond, clients, startMs);
@@ -97,7 +95,7 @@ async function putAtRate({ clients }: LoadPlan, rate: Rate, stop: AbortSignal, p
   for (let nowMs = startMs; nowMs - startMs < rate.forMs && !stop.aborted; nowMs = performance.now()) {
     limiter.advance(nowMs, free.length);
     while (free.length > 0 && limiter.take()) begin(free.shift() ?? 0); // round-robin, so that all connections are used
-    await tick();
+    await sleep(1);
   }
   await Promise.all(busy); // the busy clients also send the puts that are still due
 }

@@ -1,4 +1,4 @@
-import { assert } from '../../../base/index.ts';
+import { assert, onAbort, onRelease } from '../../../base/index.ts';
 import type { Client, ClientConfig } from '../../../client/index.ts';
 import type { LoadResult } from './latencies.ts';
 import { zeroByte } from '../../command-parts/ranges.ts';
@@ -38,21 +38,17 @@ export async function runShare({ plan, config }: Share, hooks: ShareHooks): Prom
   const close = (): void => {
     for (const connection of connections) connection.close();
   };
-  hooks.abandon.addEventListener('abort', close);
-  try {
-    return await runLoad(plan, {
-      put: (request, client) => {
-        const connection = connections[client % count];
-        assert(connection !== undefined, 'a load without connections');
-        return connection.kv.put(request);
-      },
-      answered: () => hooks.answered(1),
-      stop: hooks.stop,
-    });
-  } finally {
-    hooks.abandon.removeEventListener('abort', close);
-    close();
-  }
+  using _connections = onRelease(close);
+  using _listener = onAbort(hooks.abandon, close);
+  return await runLoad(plan, {
+    put: (request, client) => {
+      const connection = connections[client % count];
+      assert(connection !== undefined, 'a load without connections');
+      return connection.kv.put(request);
+    },
+    answered: () => hooks.answered(1),
+    stop: hooks.stop,
+  });
 }
 
 /**

@@ -1,3 +1,4 @@
+import { onAbort, onRelease, Timer } from '../../../base/index.ts';
 import type { Context } from '../../program/context.ts';
 import { progressBar } from '../../io/progress.ts';
 import type { LoadResult } from './latencies.ts';
@@ -20,27 +21,21 @@ export async function runWatched(
 ): Promise<LoadResult> {
   const { supply } = plan;
   const total = supply.kind === 'count' ? supply.total : (supply.perSecond * supply.forMs) / 1000;
-  const bar = progressBar(context, label);
+  using bar = progressBar(context, label);
   let puts = 0;
   const abandon = new AbortController();
-  let timer: NodeJS.Timeout | undefined;
+  let timer: Timer | undefined;
+  using _timer = onRelease(() => timer?.cancel());
   const abandonAfter = (ms: number): void => {
-    clearTimeout(timer);
-    timer = setTimeout(() => abandon.abort(), ms);
+    timer?.cancel();
+    timer = new Timer(ms, () => abandon.abort());
   };
-  const onInterrupt = (): void => abandonAfter(graceMs);
-  interrupted.addEventListener('abort', onInterrupt);
+  using _listener = onAbort(interrupted, () => abandonAfter(graceMs));
   if (supply.kind === 'rate') abandonAfter(supply.forMs + graceMs);
   bar.update(0, total);
-  try {
-    return await runSpread(context, plan, threads, {
-      stop: interrupted,
-      abandon: abandon.signal,
-      answered: (count) => bar.update((puts += count), total),
-    });
-  } finally {
-    clearTimeout(timer);
-    interrupted.removeEventListener('abort', onInterrupt);
-    bar.clear();
-  }
+  return await runSpread(context, plan, threads, {
+    stop: interrupted,
+    abandon: abandon.signal,
+    answered: (count) => bar.update((puts += count), total),
+  });
 }

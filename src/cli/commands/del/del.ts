@@ -1,5 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import { equalBytes, type KeyRange, prefixEnd, warning } from '../../../base/index.ts';
+import { equalBytes, type KeyRange, prefixEnd, sleep, warning } from '../../../base/index.ts';
 import type { Condition } from '../../../operations/key-edits/index.ts';
 import type { DeleteRangeRequest } from '../../../protocol/wire/index.ts';
 import { missingKeyHint } from '../../command-parts/argument-hints.ts';

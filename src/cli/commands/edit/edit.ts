@@ -1,5 +1,14 @@
 import { type Detail, hint, warning } from '../../../base/advice/message.ts';
-import { atLeast, detailsOf, equalBytes, etcdctl, inputLimits, printable, shellWord } from '../../../base/index.ts';
+import {
+  atLeast,
+  detailsOf,
+  equalBytes,
+  etcdctl,
+  inputLimits,
+  printable,
+  shellWord,
+  whenAborted,
+} from '../../../base/index.ts';
 import { readKey, writeKey } from '../../../operations/key-edits/index.ts';
 import type { ClusterAccess } from '../../../operations/index.ts';
 import { isApiServerObject } from '../../../operations/guarded-writer/index.ts';
@@ -113,9 +122,9 @@ async function confirmInvalid(context: Context, problem: string, signal: AbortSi
   if (!settings.yes && !canAsk(io))
     throw commandError(`${problem}: nothing was written`, [hint`--yes accepts such a value`]);
   // The signal handlers are already installed, so Ctrl-C does not end the prompt by itself.
-  const interrupted = new Promise((resolve) => signal.addEventListener('abort', resolve));
+
   const text = context.adviser.messageText(warning`${problem}. Write it anyway?`);
-  await Promise.race([confirm(io, settings.yes, { text }), interrupted]);
+  await Promise.race([confirm(io, settings.yes, { text }), whenAborted(signal)]);
   if (signal.aborted) throw interruption(signal);
 }
 

@@ -1,5 +1,6 @@
 /** How the forms of `get` that need several requests deal with timeouts and compactions. */
 import { hint } from '../../../base/index.ts';
+import { retry } from '../../../base/waiting/retry.ts';
 import { ClientError } from '../../../client/index.ts';
 import { isCompacted, isLate, type ReadRange, retriedPage } from '../../../client/pages/pages.ts';
 import type { Init, RangeRequest } from '../../../protocol/wire/index.ts';
@@ -19,36 +20,25 @@ export const pageReader =
   (context: Context, { serializable = false }: Init<RangeRequest>): ReadRange<PackedKeyValues> =>
   async (page) => {
     const { kv } = await context.client();
-    for (let attempt = 1; ; attempt++) {
+    // Timeouts are retried: the process may have been suspended with its pager, or a proxy may have chosen a member
+    // without a quorum.
+    return retry({ attempts: MAX_ATTEMPTS, when: isLate }, (attempt) => {
       const limit = attempt === MAX_ATTEMPTS ? LAST_ATTEMPT_KEYS : undefined;
-      try {
-        return await kv.packedRange(
-          { ...(attempt > 1 ? retriedPage(page, limit) : page), serializable },
-          context.freshBounds(),
-        );
-      } catch (error) {
-        // Timeouts are retried: the process may have been suspended with its pager, or a proxy may have chosen a member
-        // without a quorum.
-        if (!isLate(error) || attempt === MAX_ATTEMPTS) throw error;
-      }
-    }
+      return kv.packedRange(
+        { ...(attempt > 1 ? retriedPage(page, limit) : page), serializable },
+        context.freshBounds(),
+      );
+    });
   };
 
 /**
  * Starts `read` again if its revision is compacted, unless the user has asked for that revision.
  * @param read gets the number of its start, from 1. It must not print before its last request.
  */
-export async function restarting<T>({ revision }: Init<RangeRequest>, read: (start: number) => Promise<T>): Promise<T> {
-  for (let start = 1; ; start++) {
-    try {
-      return await read(start);
-    } catch (error) {
-      if (revision || !(error instanceof ClientError) || !isCompacted(error)) throw error;
-      if (start < MAX_STARTS) continue;
-      const details = [`${COMPACTED_MEANWHILE}, in each of ${MAX_STARTS} attempts`, hint`read a smaller range`];
-      throw withDetails(error, details);
-    }
-  }
+export function restarting<T>({ revision }: Init<RangeRequest>, read: (start: number) => Promise<T>): Promise<T> {
+  const details = [`${COMPACTED_MEANWHILE}, in each of ${MAX_STARTS} attempts`, hint`read a smaller range`];
+  const when = (error: unknown): boolean => !revision && error instanceof ClientError && isCompacted(error);
+  return retry({ attempts: MAX_STARTS, when, exhausted: (error) => withDetails(error, details) }, read);
 }
 
 /** Adds to the error of a page that earlier pages have been printed. */
@@ -59,6 +49,5 @@ export function incompleteOutput(error: unknown, request: Init<RangeRequest>, pr
       ? [{ cause: COMPACTED_MEANWHILE, hint: 'run the command again' }]
       : error.explanations;
   const explanations = [...causes, { cause: `the output is incomplete: it has ${printed} of ${count} keys` }];
-  const { kind, message, code, obstacle, cause } = error;
-  return new ClientError(kind, message, { ...(code !== undefined && { code }), explanations, obstacle, cause });
+  return error.with({ explanations });
 }

@@ -222,19 +222,14 @@ function conclude(context: Context, options: Options, plan: RollbackPlan, result
 async function run(context: Context, options: Options): Promise<void> {
   const { saveFirst, dryRun, from } = options;
   const signal = context.io.interrupts();
-  const spool = new Spool(spoolOptions(context.io));
-  try {
-    if (saveFirst === '' || (dryRun && !isPresent(saveFirst)))
-      return await rollBack(context, options, { spool, signal });
-    const { withSavedFirst } = await import('../snapshot/save-first.ts');
-    // The plan is made from the saved file, which proves that a second run can finish the job after a compaction.
-    const fromFile = { ...options, from: from || saveFirst };
-    await withSavedFirst(context, options, signal, (database, revision, isNew) =>
-      rollBack(context, fromFile, { spool, signal, saved: { database, revision, isNew } }),
-    );
-  } finally {
-    spool.close();
-  }
+  using spool = new Spool(spoolOptions(context.io));
+  if (saveFirst === '' || (dryRun && !isPresent(saveFirst))) return await rollBack(context, options, { spool, signal });
+  const { withSavedFirst } = await import('../snapshot/save-first.ts');
+  // The plan is made from the saved file, which proves that a second run can finish the job after a compaction.
+  const fromFile = { ...options, from: from || saveFirst };
+  await withSavedFirst(context, options, signal, (database, revision, isNew) =>
+    rollBack(context, fromFile, { spool, signal, saved: { database, revision, isNew } }),
+  );
 }
 
 async function rollBack(context: Context, options: Options, state: Run): Promise<void> {

@@ -66,8 +66,8 @@ async function count(
   }
   const line = statusLine(context);
   const countdown = {
+    ...line,
     update: (doneMs: number) => line.show(`counting writes: ${Math.ceil((durationMs - doneMs) / 1000)}s left`),
-    clear: () => line.clear(),
   };
   const read = async (dependencies: ReadDependencies): Promise<CountedWrites> => {
     const request = await optionsFor(clusterKeys(dependencies, (key) => openKeyReader(dependencies, key)));

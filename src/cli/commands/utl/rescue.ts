@@ -18,12 +18,8 @@ export const realFiles: RescueDependencies = {
 /** Runs `work` on the real files, with progress on a terminal, until it ends or is interrupted. */
 export async function withProgress<T>(run: Run, work: (dependencies: RescueDependencies) => Promise<T>): Promise<T> {
   const signal = run.io.interrupts('until-output');
-  const line = statusLine(run);
+  using line = statusLine(run);
   const onProgress = (phase: string, done: number, total: number): void =>
     line.show(`${phase} ${Math.floor((100 * done) / Math.max(done, total, 1))}%`);
-  try {
-    return await orInterrupted(signal, () => work({ ...realFiles, signal, onProgress }));
-  } finally {
-    line.clear();
-  }
+  return await orInterrupted(signal, () => work({ ...realFiles, signal, onProgress }));
 }

@@ -1,5 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import { asUtf8, inputLimits, systemClock, warning } from '../../../base/index.ts';
+import { asUtf8, inputLimits, sleep, systemClock, warning } from '../../../base/index.ts';
 import type { WatchApi } from '../../../client/index.ts';
 import { firstRelease } from '../../../protocol/wire/releases.ts';
 import type { Context } from '../../program/context.ts';

@@ -1,5 +1,5 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { formatId } from '../../../base/etcd/member-ids.ts';
+import { sleep } from '../../../base/index.ts';
 import { within } from '../../../client/index.ts';
 import { isHealthy, membersApi, NoV2Api, type V2Client, V2Error, type V2Member } from '../../../client/v2/index.ts';
 import { SilentExit } from '../../errors/errors.ts';
@@ -61,10 +61,10 @@ async function checkCluster({ globals, print }: Call, client: V2Client, members:
 
 const checkForever = (call: Call, client: V2Client, members: readonly Member[]): Promise<void> =>
   untilInterrupted(call, async (signal) => {
-    for (;;) {
+    while (!signal.aborted) {
       await within(checkCluster(call, client, members), { signal });
       call.print('', `next check after ${PAUSE_SECONDS} second...`, '');
-      await sleep(PAUSE_SECONDS * 1000, undefined, { signal });
+      await sleep(PAUSE_SECONDS * 1000, signal);
     }
   });
 

@@ -1,7 +1,7 @@
 /** Finds out whether the disk with the member's data is where etcd needs it. */
 import { join } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
-import { attempt } from '../../../base/index.ts';
+
+import { attempt, sleep } from '../../../base/index.ts';
 import { dataDirPaths } from '../../../offline/rescue/index.ts';
 import type { MemberDefinition } from '../definition/definition.ts';
 import type { DiskFault } from '../facts/index.ts';
@@ -14,7 +14,7 @@ export async function diskFault(local: LocalMember, next: MemberDefinition): Pro
   const unmounted = attempt(() => unmountedDisk(next, local.root));
   if (unmounted !== undefined || hiddenDatabase(local, next) === undefined) return unmounted;
   // etcd opens a received snapshot right after it has given that file the database's name.
-  await setTimeout(1000);
+  await sleep(1000);
   return hiddenDatabase(local, next);
 }
 

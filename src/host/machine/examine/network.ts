@@ -4,7 +4,7 @@ import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
 import { createServer, isIPv6 } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { codeOf } from '../../../base/index.ts';
+import { codeOf, onRelease } from '../../../base/index.ts';
 import { within } from '../../../client/index.ts';
 import { acceptsConnections } from '../../../client/inspect/index.ts';
 import type { NodeNetwork } from '../facts/index.ts';
@@ -41,26 +41,24 @@ export function nodeNetwork(timeoutMs: number): NodeNetwork {
  */
 async function hasAddress(host: string): Promise<boolean> {
   const server = createServer((socket) => socket.destroy());
+  using _server = onRelease(() => server.close());
   try {
     await once(server.listen({ host, port: 0 }), 'listening');
     return true;
   } catch (error) {
     return codeOf(error) !== 'EADDRNOTAVAIL';
-  } finally {
-    server.close();
   }
 }
 
 /** Connecting a UDP socket chooses the route, and sends nothing. */
 async function sourceAddress(address: string): Promise<string | undefined> {
   const socket = createSocket(isIPv6(address) ? 'udp6' : 'udp4');
+  using _socket = onRelease(() => socket.close());
   try {
     socket.connect(1, address);
     await once(socket, 'connect');
     return socket.address().address;
   } catch {
     return undefined;
-  } finally {
-    socket.close();
   }
 }

@@ -1,6 +1,6 @@
 import { closeSync, constants, fstatSync, openSync } from 'node:fs';
 import { join } from 'node:path';
-import { FileError, fileError, inputLimits, readLimitedFile } from '../../../base/index.ts';
+import { closing, FileError, fileError, inputLimits, readLimitedFile } from '../../../base/index.ts';
 import { isRoot } from '../../../base/process/as-user.ts';
 import { linesOf, namesIn, readBytes, resolveLinks, statOf } from './node-root.ts';
 import { checkAs, type Controller, openAs } from './open-as.ts';
@@ -52,11 +52,8 @@ export class NamedFiles {
     if (first === undefined) return readBytes(path);
     this.check(path);
     const descriptor = openAs(first, ...this.#placeOf(path));
-    try {
-      return readLimitedFile(path, inputLimits.configFile, descriptor);
-    } finally {
-      closeSync(descriptor);
-    }
+    using _file = closing(descriptor);
+    return readLimitedFile(path, inputLimits.configFile, descriptor);
   }
 
   /** Opens a regular file of any size, and returns its descriptor. @throws {RightsError | FileError} */

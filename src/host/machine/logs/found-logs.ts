@@ -1,9 +1,9 @@
 /** Collects the logs that were found for a member, and the places that had none. */
-import { closeSync, createReadStream, fstatSync, readSync } from 'node:fs';
+import { createReadStream, fstatSync, readSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { attempt, FileError, inputLimits, messageOf } from '../../../base/index.ts';
+import { attempt, closing, FileError, inputLimits, messageOf } from '../../../base/index.ts';
 import type { MemberRecords, UnreadPlace } from '../facts/index.ts';
 import { type EtcdLog, readLog } from '../../etcd-log/index.ts';
 import type { NamedFiles } from '../files/named-files.ts';
@@ -54,14 +54,11 @@ export class FoundLogs {
 /** Returns the last whole lines of a log file. @throws {FileError} */
 export function readEnd(files: NamedFiles, path: string, maxBytes: number = inputLimits.logEnd.maxBytes): Buffer {
   const descriptor = files.open(path);
-  try {
-    const { size } = fstatSync(descriptor);
-    const buffer = Buffer.allocUnsafe(Math.min(size, maxBytes));
-    const end = buffer.subarray(0, readSync(descriptor, buffer, 0, buffer.length, size - buffer.length));
-    return size > buffer.length ? end.subarray(end.indexOf('\n') + 1) : end;
-  } finally {
-    closeSync(descriptor);
-  }
+  using _file = closing(descriptor);
+  const { size } = fstatSync(descriptor);
+  const buffer = Buffer.allocUnsafe(Math.min(size, maxBytes));
+  const end = buffer.subarray(0, readSync(descriptor, buffer, 0, buffer.length, size - buffer.length));
+  return size > buffer.length ? end.subarray(end.indexOf('\n') + 1) : end;
 }
 
 /** Like `readEnd`, for a gzip file. */

@@ -4,7 +4,6 @@
  */
 import { randomBytes } from 'node:crypto';
 import { dirname, resolve } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { lockFile, NOT_LOCKED } from '../../../base/files/file-lock.ts';
 import {
   discardTree,
@@ -14,6 +13,8 @@ import {
   hint,
   makeDirectoriesDurably,
   quote,
+  sleep,
+  workError,
 } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import { OperationError } from '../../../base/operation-error.ts';
@@ -90,7 +91,7 @@ export async function backUpDataDir(options: BackupOptions): Promise<void> {
     throw new OperationError('exists', `expected ${quote(occupied)} to be empty`, {
       details: [hint`give a new folder for each backup`],
     });
-  const lock = withV3 ? await lockFile(source.database, 'shared', options.lockTimeoutMs, signal) : undefined;
+  using lock = withV3 ? await lockFile(source.database, 'shared', options.lockTimeoutMs, signal) : undefined;
   // On Windows, a reader detects a running member without holding a lock.
   if (lock?.held === false && process.platform !== 'win32') options.onWarning(NOT_LOCKED);
   const suffix = `.${randomBytes(4).toString('hex')}.part`;
@@ -114,8 +115,6 @@ export async function backUpDataDir(options: BackupOptions): Promise<void> {
   } catch (error) {
     for (const directory of made) discardTree(files, directory);
     throw error;
-  } finally {
-    lock?.release();
   }
 }
 
@@ -124,9 +123,11 @@ async function readSteadily(options: BackupOptions): Promise<History> {
   for (let attempt = 1; ; attempt++) {
     try {
       return readHistory(options);
-    } catch (error) {
+    } catch (thrown) {
+      const error = workError(thrown);
       if (attempt === READ_ATTEMPTS || !(error instanceof WalError || error instanceof FileError)) throw error;
-      await sleep(READ_PAUSE_MS, undefined, { signal: options.signal });
+      await sleep(READ_PAUSE_MS, options.signal);
+      options.signal?.throwIfAborted();
     }
   }
 }
@@ -156,44 +157,36 @@ function isKept(entry: Entry, withV3: boolean): boolean {
 async function writeDatabase(options: BackupOptions, history: History, path: string): Promise<bigint> {
   const { files, source, withV3, signal } = options;
   const { member, snapshot = EMPTY_SNAPSHOT, entries, hardState } = history;
-  const file = files.open(path, 'create');
-  try {
-    let applied = hardState.commit;
-    if (withV3) {
-      const database = openDatabase(source.database, files);
-      await runSteps(copyCompacted(database, file), { signal }).finally(() => database.close());
-      applied = storedPosition(new Database(file)).index;
-    } else new BulkWriter(file).finish();
-    if (applied < snapshot.index)
-      throw new OperationError('behind', `${source.database} is older than the member's last raft snapshot`, {
-        details: [hint`back up another member`],
-      });
-    // After a crash, the database can be ahead of the log. etcd would then skip the first writes of the new cluster.
-    const last = entries.findLast(({ index }) => index <= applied) ?? snapshot;
-    update(file, (root) => {
-      for (const name of [MEMBERS_BUCKET, MEMBERS_REMOVED_BUCKET, CLUSTER_BUCKET])
-        if (root.bucket(name)) root.deleteBucket(name);
-      if (history.snapshot) root.createBucket(MEMBERS_BUCKET).put(formatId(member.id), encodeMemberRecord(member));
-      root.bucketOrCreate(META_BUCKET).put(META.consistentIndex, encodeUint64(last.index));
+  using file = files.open(path, 'create');
+  let applied = hardState.commit;
+  if (withV3) {
+    const database = openDatabase(source.database, files);
+    await runSteps(copyCompacted(database, file), { signal }).finally(() => database.close());
+    applied = storedPosition(new Database(file)).index;
+  } else new BulkWriter(file).finish();
+  if (applied < snapshot.index)
+    throw new OperationError('behind', `${source.database} is older than the member's last raft snapshot`, {
+      details: [hint`back up another member`],
     });
-    return last.index > hardState.commit ? last.index : hardState.commit;
-  } finally {
-    file.close();
-  }
+  // After a crash, the database can be ahead of the log. etcd would then skip the first writes of the new cluster.
+  const last = entries.findLast(({ index }) => index <= applied) ?? snapshot;
+  update(file, (root) => {
+    for (const name of [MEMBERS_BUCKET, MEMBERS_REMOVED_BUCKET, CLUSTER_BUCKET])
+      if (root.bucket(name)) root.deleteBucket(name);
+    if (history.snapshot) root.createBucket(MEMBERS_BUCKET).put(formatId(member.id), encodeMemberRecord(member));
+    root.bucketOrCreate(META_BUCKET).put(META.consistentIndex, encodeUint64(last.index));
+  });
+  return last.index > hardState.commit ? last.index : hardState.commit;
 }
 
 async function writeHistory(files: FileSystem, history: History, snapDir: string, walDir: string): Promise<void> {
   const { member, snapshot, entries, hardState } = history;
-  const writer = LogWriter.create(files, walDir, encodeMemberIds({ memberId: member.id, clusterId: newId() }));
-  try {
-    if (snapshot !== undefined) {
-      writeSnapFile(files, snapDir, snapshot);
-      await writer.saveSnapshot(snapshot);
-    }
-    for (let at = 0; at < entries.length; at += ENTRIES_PER_WRITE)
-      await writer.save(EMPTY_HARD_STATE, entries.slice(at, at + ENTRIES_PER_WRITE));
-    await writer.save(hardState, []);
-  } finally {
-    await writer.close();
+  await using writer = LogWriter.create(files, walDir, encodeMemberIds({ memberId: member.id, clusterId: newId() }));
+  if (snapshot !== undefined) {
+    writeSnapFile(files, snapDir, snapshot);
+    await writer.saveSnapshot(snapshot);
   }
+  for (let at = 0; at < entries.length; at += ENTRIES_PER_WRITE)
+    await writer.save(EMPTY_HARD_STATE, entries.slice(at, at + ENTRIES_PER_WRITE));
+  await writer.save(hardState, []);
 }

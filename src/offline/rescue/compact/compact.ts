@@ -64,25 +64,20 @@ export async function compact(dependencies: CompactDependencies, options: Compac
   const { dataDir } = findDataDir(files, options.dataDir, options.walDir);
   const given = existingDataDir(files, dataDir, findLog(files, dataDir, options.walDir).walDir);
   const locking = { ...dependencies, lockTimeoutMs: options.lockTimeoutMs, acceptsNoLock: true };
-  const database = await LockedDatabase.lock(given.database, locking);
+  using database = await LockedDatabase.lock(given.database, locking);
   const paths = { ...given, database: database.path };
   const isUnprotected = database.isUnprotected && !options.dryRun;
-  const work = new Workspace(dependencies);
-  try {
-    if (isUnprotected && !options.force) {
-      const details = [
-        hint`install flock (util-linux); or make sure that etcd is stopped and will not restart, and add --force`,
-      ];
-      throw new OperationError('not-locked', NOT_LOCKED, { details });
-    }
-    const plan = await work.run(planCompaction(work, given));
-    const result = describe(dependencies, work, paths, plan, options);
-    if (!options.dryRun) await apply(dependencies, work, paths, plan, database);
-    return isUnprotected ? { ...result, warnings: [NOT_LOCKED, ...result.warnings] } : result;
-  } finally {
-    work.close();
-    database.release();
+  using work = new Workspace(dependencies);
+  if (isUnprotected && !options.force) {
+    const details = [
+      hint`install flock (util-linux); or make sure that etcd is stopped and will not restart, and add --force`,
+    ];
+    throw new OperationError('not-locked', NOT_LOCKED, { details });
   }
+  const plan = await work.run(planCompaction(work, given));
+  const result = describe(dependencies, work, paths, plan, options);
+  if (!options.dryRun) await apply(dependencies, work, paths, plan, database);
+  return isUnprotected ? { ...result, warnings: [NOT_LOCKED, ...result.warnings] } : result;
 }
 
 async function apply(

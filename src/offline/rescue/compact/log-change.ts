@@ -85,19 +85,12 @@ export async function changeLog(files: FileSystem, end: LogEnd, { entries, hardS
   if (entries.length === 0 && hardState.commit === end.hardState.commit) return;
   const repair = now.tornTail && repairLog(files, directory);
   if (repair) {
-    const copy = files.open(repair.brokenPath, 'read');
-    try {
-      copy.copyAccess?.(repair.torn.path);
-    } finally {
-      copy.close();
-    }
+    using copy = files.open(repair.brokenPath, 'read');
+    copy.copyAccess?.(repair.torn.path);
   }
   const { writer } = LogWriter.open(files, directory, start, () => undefined, {
     segmentBytes: Number.MAX_SAFE_INTEGER,
   });
-  try {
-    await writer.save(hardState, entries);
-  } finally {
-    await writer.close();
-  }
+  await using _writer = writer;
+  await writer.save(hardState, entries);
 }

@@ -39,25 +39,21 @@ export async function listEntries(
 ): Promise<{ damages: readonly string[]; fix: Message }> {
   refusePackedFile(dependencies.files, options.dataDir);
   const { dataDir, walDir } = findLog(dependencies.files, options.dataDir, options.walDir);
-  const work = new Workspace(dependencies);
-  try {
-    const log = await work.run(SurvivingLog.read(work, walDir));
-    for (const entry of log.entries(options.fromIndex, options.toIndex)) {
-      if (options.keys && !touches(entry, options.keys)) continue;
-      const { index, term, kind, request } = entry;
-      const user = request?.header?.username ?? '';
-      onEntry({ index, term, kind, user, isCommitted: index <= log.commit, content: contentOf(entry) });
-    }
-    const missing = log.commit > log.lastIndex ? [`committed entries after index ${log.lastIndex} are missing`] : [];
-    const output = unusedPath(work.files, 'salvaged', '.db', [dataDir ?? walDir]);
-    const fix =
-      dataDir === undefined
-        ? hint`apply the surviving entries to a backup: ${salvageCommand({ source: walDir, base: 'BACKUP', output })}`
-        : hint`for advice on how to recover, run: ${etcdutl`inspect ${dataDir} ${{ walDir: options.walDir }}`}`;
-    return { damages: [...log.damages, ...missing], fix };
-  } finally {
-    work.close();
+  using work = new Workspace(dependencies);
+  const log = await work.run(SurvivingLog.read(work, walDir));
+  for (const entry of log.entries(options.fromIndex, options.toIndex)) {
+    if (options.keys && !touches(entry, options.keys)) continue;
+    const { index, term, kind, request } = entry;
+    const user = request?.header?.username ?? '';
+    onEntry({ index, term, kind, user, isCommitted: index <= log.commit, content: contentOf(entry) });
   }
+  const missing = log.commit > log.lastIndex ? [`committed entries after index ${log.lastIndex} are missing`] : [];
+  const output = unusedPath(work.files, 'salvaged', '.db', [dataDir ?? walDir]);
+  const fix =
+    dataDir === undefined
+      ? hint`apply the surviving entries to a backup: ${salvageCommand({ source: walDir, base: 'BACKUP', output })}`
+      : hint`for advice on how to recover, run: ${etcdutl`inspect ${dataDir} ${{ walDir: options.walDir }}`}`;
+  return { damages: [...log.damages, ...missing], fix };
 }
 
 function contentOf({ kind, request, change, v2 }: LogEntry): object {

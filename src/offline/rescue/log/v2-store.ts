@@ -62,13 +62,9 @@ export async function readV2Keys(
   walDir: string | undefined,
 ): Promise<readonly Uint8Array[]> {
   const paths = dataDirPaths(dataDir, walDir);
-  const work = new Workspace(dependencies);
-  try {
-    const log = await work.run(SurvivingLog.read(work, paths.walDir));
-    return (await work.run(readV2Store(work, log, paths.snapDir, maxUint64))).keys;
-  } finally {
-    work.close();
-  }
+  using work = new Workspace(dependencies);
+  const log = await work.run(SurvivingLog.read(work, paths.walDir));
+  return (await work.run(readV2Store(work, log, paths.snapDir, maxUint64))).keys;
 }
 
 function newestSnapFile({ files }: Workspace, directory: string | undefined, maxIndex: bigint) {

@@ -28,48 +28,44 @@ import { laterReleaseText } from '../../../base/etcd/releases.ts';
  */
 export async function salvage(dependencies: RescueDependencies, options: SalvageOptions): Promise<Salvaged> {
   const paths = await checkPaths(dependencies, options);
-  const work = new Workspace(dependencies);
-  try {
-    if (paths.database !== undefined) await work.lock(paths.database, options.lockTimeoutMs);
-    const spool = new FileSpool(work, options.output);
-    const log = await work.run(SurvivingLog.read(work, paths.walDir));
-    const source = await work.run(readSource(work, paths, log));
-    const base =
-      options.base === undefined
-        ? undefined
-        : await work.run(
-            readBase(work, options.base, { log, snapDir: paths.snapDir }, otherBaseHint(options, source !== undefined)),
-          );
-    const applied = source?.origin === 'newest' ? source.buckets.index : 0n;
-    const commit = max(log.commit, applied <= log.lastIndex ? applied : 0n);
-    const v2 = await work.run(readV2Store(work, log, paths.snapDir, commit));
-    const former = formerMembers(
-      [source, base].flatMap((each) => each?.buckets.members ?? []),
-      v2,
-    ).map(({ id }) => id);
-    const job: Job = {
-      work,
-      log,
-      spool,
-      options,
-      commit,
-      appliedRevision: source?.revision ?? 0n,
-      formerMembers: former,
-    };
-    const result = await work.run(chooseState(job, source, base));
-    if (options.toRevision !== undefined && result.revision < options.toRevision) {
-      throw new OperationError(
-        'revision',
-        `revision ${options.toRevision} cannot be reached: the data ends at revision ${result.revision}`,
-      );
-    }
-    const history = compact(job, result);
-    const report = await work.run(assess(job, result, source, paths));
-    await writeSnapshot(work, options.output, result.buckets, history);
-    return report;
-  } finally {
-    work.close();
+  using work = new Workspace(dependencies);
+  if (paths.database !== undefined) await work.lock(paths.database, options.lockTimeoutMs);
+  const spool = new FileSpool(work, options.output);
+  const log = await work.run(SurvivingLog.read(work, paths.walDir));
+  const source = await work.run(readSource(work, paths, log));
+  const base =
+    options.base === undefined
+      ? undefined
+      : await work.run(
+          readBase(work, options.base, { log, snapDir: paths.snapDir }, otherBaseHint(options, source !== undefined)),
+        );
+  const applied = source?.origin === 'newest' ? source.buckets.index : 0n;
+  const commit = max(log.commit, applied <= log.lastIndex ? applied : 0n);
+  const v2 = await work.run(readV2Store(work, log, paths.snapDir, commit));
+  const former = formerMembers(
+    [source, base].flatMap((each) => each?.buckets.members ?? []),
+    v2,
+  ).map(({ id }) => id);
+  const job: Job = {
+    work,
+    log,
+    spool,
+    options,
+    commit,
+    appliedRevision: source?.revision ?? 0n,
+    formerMembers: former,
+  };
+  const result = await work.run(chooseState(job, source, base));
+  if (options.toRevision !== undefined && result.revision < options.toRevision) {
+    throw new OperationError(
+      'revision',
+      `revision ${options.toRevision} cannot be reached: the data ends at revision ${result.revision}`,
+    );
   }
+  const history = compact(job, result);
+  const report = await work.run(assess(job, result, source, paths));
+  await writeSnapshot(work, options.output, result.buckets, history);
+  return report;
 }
 
 async function checkPaths(

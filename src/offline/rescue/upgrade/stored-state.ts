@@ -52,28 +52,24 @@ const describe = ({ id, name }: MemberRecord): string => (name === '' ? formatId
 
 /** A running member reuses pages, so a result is valid only if no commit happened during the read. */
 export function readBuckets(files: FileSystem, path: string, memberId?: bigint) {
-  const file = files.open(path, 'read');
-  try {
-    for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      const database = new Database(file);
-      const isCurrent = (): boolean => new Database(file).meta.txid === database.meta.txid;
-      try {
-        const buckets = {
-          records: readMembers(database),
-          index: storedPosition(database).index,
-          clusterVersion: readClusterVersion(database),
-          wasRemoved:
-            memberId !== undefined &&
-            database.bucket(MEMBERS_REMOVED_BUCKET)?.get(Buffer.from(formatId(memberId))) !== undefined,
-          isAuthEnabled: database.bucket('auth')?.get(AUTH.enabled)?.[0] === 1,
-        };
-        if (isCurrent()) return buckets;
-      } catch (error) {
-        if (isCurrent()) throw error;
-      }
+  using file = files.open(path, 'read');
+  for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+    const database = new Database(file);
+    const isCurrent = (): boolean => new Database(file).meta.txid === database.meta.txid;
+    try {
+      const buckets = {
+        records: readMembers(database),
+        index: storedPosition(database).index,
+        clusterVersion: readClusterVersion(database),
+        wasRemoved:
+          memberId !== undefined &&
+          database.bucket(MEMBERS_REMOVED_BUCKET)?.get(Buffer.from(formatId(memberId))) !== undefined,
+        isAuthEnabled: database.bucket('auth')?.get(AUTH.enabled)?.[0] === 1,
+      };
+      if (isCurrent()) return buckets;
+    } catch (error) {
+      if (isCurrent()) throw error;
     }
-    throw new FileError('read', path, 'EAGAIN', 'the database changes too often to be read consistently');
-  } finally {
-    file.close();
   }
+  throw new FileError('read', path, 'EAGAIN', 'the database changes too often to be read consistently');
 }

@@ -8,9 +8,17 @@
  */
 import { randomBytes } from 'node:crypto';
 import { dirname, join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type FileLock, lockFile, NOT_LOCKED, type TakeLock } from '../../../base/files/file-lock.ts';
-import { discardTree, type File, FileError, type FileSystem, quote, writeFully } from '../../../base/index.ts';
+import {
+  discardTree,
+  type File,
+  FileError,
+  type FileSystem,
+  onRelease,
+  quote,
+  sleep,
+  writeFully,
+} from '../../../base/index.ts';
 import { BboltError, Database, META_PAGE_BYTES } from '../../../storage/bbolt/index.ts';
 import { SnapshotError } from '../errors.ts';
 
@@ -134,6 +142,10 @@ export class LockedDatabase {
     this.#lock = undefined;
   }
 
+  [Symbol.dispose](): void {
+    this.release();
+  }
+
   #unusedPath(prefix: string): string {
     return join(dirname(this.path), prefix + randomBytes(5).toString('hex'));
   }
@@ -169,16 +181,10 @@ export class LockedDatabase {
   }
 
   async #swap(next: string): Promise<void> {
-    const old = openForInvalidation(this.#files, this.path);
-    let oldLock: FileLock | undefined;
-    try {
-      oldLock = await this.#lockAndMove(next, () => this.#files.rename(next, this.path));
-      this.#files.syncDirectory(dirname(this.path));
-      if (old?.isDeleted?.()) invalidate(old);
-    } finally {
-      oldLock?.release();
-      old?.close();
-    }
+    using old = openForInvalidation(this.#files, this.path);
+    using _oldLock = await this.#lockAndMove(next, () => this.#files.rename(next, this.path));
+    this.#files.syncDirectory(dirname(this.path));
+    if (old?.isDeleted?.()) invalidate(old);
   }
 
   /**
@@ -190,23 +196,16 @@ export class LockedDatabase {
     const old = this.#unusedPath('db.old.');
     const wasReplaced = this.#isReplaced;
     this.#files.link?.(this.path, old);
-    try {
-      await this.#swap(next);
-      await sleep(WAITING_SERVER_MS);
-      if (!(await this.#isLocked(old))) return;
-      const withdrawn = openForInvalidation(this.#files, this.path);
-      try {
-        this.#files.rename(old, this.path);
-        this.#isReplaced = wasReplaced;
-        this.#files.syncDirectory(dirname(this.path));
-        if (withdrawn?.isDeleted?.()) invalidate(withdrawn);
-      } finally {
-        withdrawn?.close();
-      }
-      throw startedMeanwhile(this.path);
-    } finally {
-      discardTree(this.#files, old);
-    }
+    using _link = onRelease(() => discardTree(this.#files, old));
+    await this.#swap(next);
+    await sleep(WAITING_SERVER_MS);
+    if (!(await this.#isLocked(old))) return;
+    using withdrawn = openForInvalidation(this.#files, this.path);
+    this.#files.rename(old, this.path);
+    this.#isReplaced = wasReplaced;
+    this.#files.syncDirectory(dirname(this.path));
+    if (withdrawn?.isDeleted?.()) invalidate(withdrawn);
+    throw startedMeanwhile(this.path);
   }
 
   async #isLocked(path: string): Promise<boolean> {

@@ -13,14 +13,10 @@ const TEXT = 'This is not a database: a snapshot restore is replacing this membe
  * @param like the file whose owner, group and mode are copied
  */
 export function writePlaceholder(files: FileSystem, path: string, like: string): void {
-  const file = files.open(path, 'create');
-  try {
-    file.copyAccess?.(like);
-    writeFully(file, Buffer.from(TEXT), 0);
-    file.fsync();
-  } finally {
-    file.close();
-  }
+  using file = files.open(path, 'create');
+  file.copyAccess?.(like);
+  writeFully(file, Buffer.from(TEXT), 0);
+  file.fsync();
 }
 
 /** Whether a member's database is still the text file that a restore puts there until it has finished. */

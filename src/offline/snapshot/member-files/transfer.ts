@@ -16,10 +16,10 @@ export type Transfer = (files: FileSystem, from: string, to: string) => Promise<
 /** Copies durably. Leaves no partial file at `to`, even if the process is killed. */
 export async function copyFile(files: FileSystem, from: string, to: string, signal?: AbortSignal): Promise<void> {
   const partial = `${to}.part`;
-  const source = files.open(from, 'read');
+  using source = files.open(from, 'read');
   try {
-    const target = files.open(partial, 'create');
-    try {
+    {
+      using target = files.open(partial, 'create');
       target.copyAccess?.(from);
       const chunk = Buffer.allocUnsafe(Math.min(CHUNK_BYTES, source.size()));
       for (let position = 0, count; (count = await source.readAtAsync(chunk, position)) > 0; position += count) {
@@ -27,15 +27,11 @@ export async function copyFile(files: FileSystem, from: string, to: string, sign
         await writeFullyAsync(target, chunk.subarray(0, count), position);
       }
       await target.fdatasyncAsync();
-    } finally {
-      target.close();
     }
     files.rename(partial, to);
   } catch (error) {
     discardTree(files, partial);
     throw error;
-  } finally {
-    source.close();
   }
 }
 

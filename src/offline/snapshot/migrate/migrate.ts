@@ -63,14 +63,12 @@ export interface MigrateOptions {
 export async function migrate(options: MigrateOptions): Promise<void> {
   const { files = nodeFiles, lock = lockForChange } = options;
   const paths = existingDataDir(files, options.dataDir);
-  const database = await LockedDatabase.lock(paths.database, { files, lock, lockTimeoutMs: options.lockTimeoutMs });
+  using _lock = await LockedDatabase.lock(paths.database, { files, lock, lockTimeoutMs: options.lockTimeoutMs });
   try {
     migrateLocked(files, paths, options);
   } catch (error) {
     if (!(error instanceof BboltError)) throw error;
     throw new SnapshotError('invalid', `${paths.database}: ${error.message}`, { cause: error });
-  } finally {
-    database.release();
   }
 }
 

@@ -36,12 +36,8 @@ export interface HashKvOptions {
  */
 export async function hashKv(path: string, revision = 0n, options: HashKvOptions = {}): Promise<KvHash> {
   const { files = nodeFiles, signal } = options;
-  const database = openDatabase(path, files);
-  try {
-    return await runSteps(hashKvSteps(database, revision), { signal });
-  } finally {
-    database.close();
-  }
+  using database = openDatabase(path, files);
+  return await runSteps(hashKvSteps(database, revision), { signal });
 }
 
 /** Like `hashKv`, but for an open database. Yields after every few leaf pages. */

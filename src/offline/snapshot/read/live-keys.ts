@@ -1,5 +1,4 @@
-import { setImmediate } from 'node:timers/promises';
-import { allKeys, equalBytes, type KeyRange, rangeContains } from '../../../base/index.ts';
+import { allKeys, equalBytes, type KeyRange, nextTurn, rangeContains } from '../../../base/index.ts';
 import { Spool } from '../../../base/files/spool.ts';
 import type { KeyValue } from '../../../protocol/wire/index.ts';
 import { type Bucket, type Cursor, type Database, StepCounter, runSteps } from '../../../storage/bbolt/index.ts';
@@ -75,26 +74,22 @@ export async function* liveKeys(database: Database, options: LiveKeysOptions = {
   const bucket = database.bucket(KEY_BUCKET);
   if (!bucket) return;
   const cursor = bucket.cursor();
-  const spool = new Spool({ memoryBytes: SPOOL_MEMORY_BYTES });
-  try {
-    const asked = { sorter: new KeySorter(budget, spool), ranges: [range] };
-    const extra = prefetch && !prefetch.keys ? { sorter: new KeySorter(budget, spool), ...prefetch } : undefined;
-    const scan = { targets: extra ? [asked, extra] : [asked], pages: 0 };
-    const onTurn = (): void => onProgress?.(scan.pages * database.meta.pageSize, database.size);
-    await runSteps(fill(scan, bucket, revisionLimit(at)), { signal, onTurn }).finally(() =>
-      onProgress?.(database.size, database.size),
-    );
-    if (prefetch && extra) prefetch.keys = Array.from(extra.sorter.entries(), (entry) => liveKey(cursor, ...entry));
-    let count = 0;
-    for (const [key, place] of asked.sorter.entries()) {
-      // A restore with --bump-revision writes a record with an empty key, which clients cannot write.
-      if (key.length > 0) yield liveKey(cursor, key, place);
-      if (++count % KEYS_PER_TURN > 0) continue;
-      await setImmediate();
-      signal?.throwIfAborted();
-    }
-  } finally {
-    spool.close();
+  using spool = new Spool({ memoryBytes: SPOOL_MEMORY_BYTES });
+  const asked = { sorter: new KeySorter(budget, spool), ranges: [range] };
+  const extra = prefetch && !prefetch.keys ? { sorter: new KeySorter(budget, spool), ...prefetch } : undefined;
+  const scan = { targets: extra ? [asked, extra] : [asked], pages: 0 };
+  const onTurn = (): void => onProgress?.(scan.pages * database.meta.pageSize, database.size);
+  await runSteps(fill(scan, bucket, revisionLimit(at)), { signal, onTurn }).finally(() =>
+    onProgress?.(database.size, database.size),
+  );
+  if (prefetch && extra) prefetch.keys = Array.from(extra.sorter.entries(), (entry) => liveKey(cursor, ...entry));
+  let count = 0;
+  for (const [key, place] of asked.sorter.entries()) {
+    // A restore with --bump-revision writes a record with an empty key, which clients cannot write.
+    if (key.length > 0) yield liveKey(cursor, key, place);
+    if (++count % KEYS_PER_TURN > 0) continue;
+    await nextTurn();
+    signal?.throwIfAborted();
   }
 }
 

@@ -18,20 +18,12 @@ export async function withDatabase<T>(
   path: string,
   work: (database: Database) => T | Promise<T>,
 ): Promise<T> {
-  const database = openDatabase(path, files);
-  try {
-    return await work(database);
-  } finally {
-    database.close();
-  }
+  using database = openDatabase(path, files);
+  return await work(database);
 }
 
 /** Like `withDatabase`, for a synchronous read. */
 export function readDatabase<T>(files: FileSystem, path: string, read: (database: Database) => T): T {
-  const database = openDatabase(path, files);
-  try {
-    return read(database);
-  } finally {
-    database.close();
-  }
+  using database = openDatabase(path, files);
+  return read(database);
 }

@@ -46,15 +46,11 @@ export interface StatusOptions {
  */
 export async function snapshotStatus(path: string, options: StatusOptions = {}): Promise<SnapshotStatus> {
   const { files = nodeFiles, signal, onProgress } = options;
-  const database = openDatabase(path, files);
-  try {
-    const summary = new Summary(database);
-    const onTurn = onProgress && (() => onProgress({ doneBytes: summary.doneBytes, totalBytes: database.size }));
-    const steps: StepOptions = { signal, onTurn };
-    return await runSteps(summary.run(), steps);
-  } finally {
-    database.close();
-  }
+  using database = openDatabase(path, files);
+  const summary = new Summary(database);
+  const onTurn = onProgress && (() => onProgress({ doneBytes: summary.doneBytes, totalBytes: database.size }));
+  const steps: StepOptions = { signal, onTurn };
+  return await runSteps(summary.run(), steps);
 }
 
 /** Computes the hash and the counts of `snapshot status` while the file's pages are read. */

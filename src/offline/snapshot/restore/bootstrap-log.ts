@@ -30,14 +30,12 @@ export async function writeInitialLog(
   const point = { index, term: FIRST_TERM };
   const hardState: HardState = { term: FIRST_TERM, vote: voters[0] ?? 0n, commit: index };
 
-  const writer = LogWriter.create(files, paths.walDir, encodeMemberIds({ memberId: localId, clusterId }));
-  try {
+  {
+    await using writer = LogWriter.create(files, paths.walDir, encodeMemberIds({ memberId: localId, clusterId }));
     await writer.save(hardState, members.map(additionOf));
     // The log may only refer to a snapshot whose file already exists.
     writeSnapFile(files, paths.snapDir, { ...point, confState, data: utf8Encode(memberStoreJson(members)) });
     await writer.saveSnapshot({ ...point, confState });
-  } finally {
-    await writer.close();
   }
   return point;
 }

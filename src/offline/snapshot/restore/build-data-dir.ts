@@ -124,7 +124,7 @@ async function build<Result extends Identity>(
   identify: Identify<Result>,
 ): Promise<Built<Result>> {
   const { files = nodeFiles, log, skipHashCheck = false, onProgress, signal } = options;
-  const database = files.open(paths.database, 'create');
+  using database = files.open(paths.database, 'create');
   try {
     const contentHash = await copySnapshot(files, options.source, database, { skipHashCheck, onProgress, signal });
     // Sync most of the data now, asynchronously, so that the later synchronous fsync does not block the event loop for
@@ -151,8 +151,6 @@ async function build<Result extends Identity>(
   } catch (error) {
     if (!(error instanceof BboltError)) throw error;
     throw new SnapshotError('invalid', `${sourceName(options)}: ${error.message}`, { cause: error });
-  } finally {
-    database.close();
   }
 }
 

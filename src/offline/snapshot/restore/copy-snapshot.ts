@@ -38,16 +38,12 @@ export async function copySnapshot(
     const chunks = snapshotChunks(source, { files, signal: options.signal });
     return copyChunks(chunks, target, undefined, options);
   }
-  const file = files.open(source, 'read');
-  try {
-    if (files.stat(source)?.kind === 'directory') throw new FileError('read', source, 'EISDIR', 'is a directory');
-    const size = file.size();
-    // For a file, the size shows at once whether there is a digest. For a stream, it is only known at the end.
-    requireDigest(size, options);
-    return await copyChunks(readChunks(file), target, size, options);
-  } finally {
-    file.close();
-  }
+  using file = files.open(source, 'read');
+  if (files.stat(source)?.kind === 'directory') throw new FileError('read', source, 'EISDIR', 'is a directory');
+  const size = file.size();
+  // For a file, the size shows at once whether there is a digest. For a stream, it is only known at the end.
+  requireDigest(size, options);
+  return await copyChunks(readChunks(file), target, size, options);
 }
 
 async function copyChunks(

@@ -86,57 +86,53 @@ export async function restoreMember(options: MemberRestoreOptions): Promise<Rest
     ? unusedSuffix(files, dataDirPaths(dataDir, walDir), options.now ?? new Date())
     : undefined;
   const staging = new Staging(files, dataDir, walDir, suffix);
-  const database = await lockMember(files, staging, machine);
+  using database = await lockMember(files, staging, machine);
   const requireLogUnused = (): void => refuseLogInUse(files, staging.target.walDir, machine);
-  try {
-    requireLogUnused();
-    const occupant = occupantOf(files, staging.target);
-    const choose = (snapshot: Database): ChosenMembers => {
-      const chosen = chooseMembers(snapshot, peers, name);
-      if (occupant && suffix) refuseOtherMember(occupant, snapshot, chosen.voters, name, suffix);
-      return chosen;
-    };
-    if (typeof options.source === 'string') checkBeforeCopy(files, options.source, choose);
-    const warnings: Advice[] = checkDirectories(files, dataDir, walDir);
-    refuseHiddenParts(files, staging.target);
-    warnings.push(...killedRestoreWarnings(files, staging.target));
-    if (options.replace) discardKilledReplacement(files, staging.target, database);
-    checkRoom(files, options, staging.paths, machine);
-    const old = readRevision(files, staging.target.database);
-    const seen = old ?? movedRevision(files, staging.target);
-    const identify = (copy: Database, contentHash: Uint8Array) => {
-      const { revision } = revisionBounds(copy, 0n);
-      const { voters, learners, mayHaveFormer } = choose(copy);
-      const bumpRevision = autoBump ? safeBump(revision, seen) : (options.bumpRevision ?? 0n);
-      const membership = initialMembership(voters, restoreToken(contentHash, voters, bumpRevision));
-      warnings.push(...alarmWarnings(copy));
-      return { name, membership, learners, mayHaveFormer, revision, bumpRevision };
-    };
-    const hasRoomForCopy = (bytes: number): boolean => machine.freeBytes(dataDir) >= bytes + SEGMENT_BYTES;
-    const place = { database, lockDirectory: machine.lock, requireLogUnused, hasRoomForCopy, keepsOwner: true };
-    const { identity, lastRecord, movedAside, ...built } = await buildDataDir(staging, options, identify, place);
-    const { membership, learners, mayHaveFormer, revision, bumpRevision } = identity;
-    const revisionNow = lastRecord + bumpRevision > revision ? lastRecord + bumpRevision : revision;
-    return {
-      name,
-      clusterId: membership.clusterId,
-      members: membership.members.toSorted((a, b) => compareText(a.name, b.name)),
-      learners,
-      mayHaveFormer,
-      revision,
-      revisionNow,
-      oldRevision: old?.revision,
-      movedAside,
-      oldestRelease: built.oldestRelease,
-      warnings: [
-        ...warnings,
-        ...built.warnings,
-        ...revisionWarnings(revisionNow, bumpRevision, seen, autoBump && membership.members.length > 1),
-      ],
-    };
-  } finally {
-    database.release();
-  }
+  requireLogUnused();
+  const occupant = occupantOf(files, staging.target);
+  const choose = (snapshot: Database): ChosenMembers => {
+    const chosen = chooseMembers(snapshot, peers, name);
+    if (occupant && suffix) refuseOtherMember(occupant, snapshot, chosen.voters, name, suffix);
+    return chosen;
+  };
+  if (typeof options.source === 'string') checkBeforeCopy(files, options.source, choose);
+  const warnings: Advice[] = checkDirectories(files, dataDir, walDir);
+  refuseHiddenParts(files, staging.target);
+  warnings.push(...killedRestoreWarnings(files, staging.target));
+  if (options.replace) discardKilledReplacement(files, staging.target, database);
+  checkRoom(files, options, staging.paths, machine);
+  const old = readRevision(files, staging.target.database);
+  const seen = old ?? movedRevision(files, staging.target);
+  const identify = (copy: Database, contentHash: Uint8Array) => {
+    const { revision } = revisionBounds(copy, 0n);
+    const { voters, learners, mayHaveFormer } = choose(copy);
+    const bumpRevision = autoBump ? safeBump(revision, seen) : (options.bumpRevision ?? 0n);
+    const membership = initialMembership(voters, restoreToken(contentHash, voters, bumpRevision));
+    warnings.push(...alarmWarnings(copy));
+    return { name, membership, learners, mayHaveFormer, revision, bumpRevision };
+  };
+  const hasRoomForCopy = (bytes: number): boolean => machine.freeBytes(dataDir) >= bytes + SEGMENT_BYTES;
+  const place = { database, lockDirectory: machine.lock, requireLogUnused, hasRoomForCopy, keepsOwner: true };
+  const { identity, lastRecord, movedAside, ...built } = await buildDataDir(staging, options, identify, place);
+  const { membership, learners, mayHaveFormer, revision, bumpRevision } = identity;
+  const revisionNow = lastRecord + bumpRevision > revision ? lastRecord + bumpRevision : revision;
+  return {
+    name,
+    clusterId: membership.clusterId,
+    members: membership.members.toSorted((a, b) => compareText(a.name, b.name)),
+    learners,
+    mayHaveFormer,
+    revision,
+    revisionNow,
+    oldRevision: old?.revision,
+    movedAside,
+    oldestRelease: built.oldestRelease,
+    warnings: [
+      ...warnings,
+      ...built.warnings,
+      ...revisionWarnings(revisionNow, bumpRevision, seen, autoBump && membership.members.length > 1),
+    ],
+  };
 }
 
 /**

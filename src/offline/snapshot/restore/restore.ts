@@ -1,6 +1,6 @@
 import type { TakeLock } from '../../../base/files/file-lock.ts';
 import { nodeFiles } from '../../../base/files/node-files.ts';
-import { type Advice, TextError } from '../../../base/index.ts';
+import { type Advice, onRelease, TextError } from '../../../base/index.ts';
 import { parsePeerUrlMap, parsePeerUrls } from '../../../base/etcd/peer-urls.ts';
 import type { Database } from '../../../storage/bbolt/index.ts';
 import type { MemberRecord } from '../../../storage/schema/index.ts';
@@ -37,7 +37,7 @@ export interface Restored {
  * Pretends to lock the database. This restore accepts only an empty data directory, so there is no database file to
  * lock yet.
  */
-const noLock: TakeLock = async () => ({ held: true, release: () => undefined });
+const noLock: TakeLock = async () => ({ held: true, ...onRelease(() => undefined) });
 
 /**
  * Creates a member's data directory from a snapshot. The new cluster has the snapshot's keys, leases, users and roles,

@@ -49,6 +49,7 @@ class TemporaryCopy {
       fdatasync() {},
       async fdatasyncAsync() {},
       close: () => this.release(),
+      [Symbol.dispose]: () => this.release(),
     };
   }
 

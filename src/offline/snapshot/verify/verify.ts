@@ -120,12 +120,8 @@ export const hasValidDigest = (files: FileSystem, path: string, signal?: AbortSi
   withFile(files, path, async (file) => (await digestOf(file, signal)) === 'matches');
 
 async function withFile<T>(files: FileSystem, path: string, run: (file: File) => Promise<T>): Promise<T> {
-  const file = files.open(path, 'read');
-  try {
-    return await run(file);
-  } finally {
-    file.close();
-  }
+  using file = files.open(path, 'read');
+  return await run(file);
 }
 
 export function* checkDigest(file: File, onRead: (bytes: number) => void): Generator<void, Verification['digest']> {

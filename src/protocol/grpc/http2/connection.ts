@@ -1,4 +1,4 @@
-import { isError } from '../../../base/index.ts';
+import { asError } from '../../../base/index.ts';
 import type { ClientSocket } from '../transport.ts';
 import { Http2Error, http2Error, Http2ErrorCode } from './errors.ts';
 import { type Admission, protocolError, checkFrame, numberIn, onlyNumber } from './frame-checks.ts';
@@ -114,7 +114,7 @@ export class Http2Connection implements StreamHost {
         if (!this.#isDestroyed) this.#take(frame);
       });
     } catch (error) {
-      this.destroy(isError(error) ? error : new Error(String(error)));
+      this.destroy(asError(error));
     }
   }
 

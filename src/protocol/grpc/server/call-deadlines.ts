@@ -1,8 +1,5 @@
 import type { Clock } from '../../../base/index.ts';
 
-/** The longest time that a timer of Node can wait. */
-const MAX_TIMER_MS = 2 ** 31 - 1;
-
 export interface Due {
   readonly atMs: number;
   readonly end: () => void;
@@ -43,7 +40,7 @@ export class CallDeadlines {
   #wait(atMs: number, delayMs: number): void {
     this.#cancelTimer?.();
     this.#timerMs = atMs;
-    this.#cancelTimer = this.#clock.after(Math.min(delayMs, MAX_TIMER_MS), () => this.#expireDueCalls());
+    this.#cancelTimer = this.#clock.after(delayMs, () => this.#expireDueCalls());
   }
 
   #expireDueCalls(): void {

@@ -75,7 +75,7 @@ export class ServerConnection implements CallHost {
   readonly #callEnded: () => void;
   readonly #calls = new Set<ServerCall>();
   readonly #pingStrikes: PingStrikes | undefined;
-  #close!: () => void;
+
   #writtenAtPing = 0;
   #shutdown: { readonly error: unknown } | undefined;
   #cancelTimer: (() => void) | undefined;
@@ -101,9 +101,8 @@ export class ServerConnection implements CallHost {
     const areCounted = minPingIntervalMs > 0 && context.peer.mayPing !== true;
     this.#pingStrikes = areCounted ? new PingStrikes(clock, minPingIntervalMs) : undefined;
     const limits = { maxConcurrentStreams, streamWindowBytes: STREAM_WINDOW_BYTES, budget: this.budget };
-    this.closed = new Promise((resolve) => {
-      this.#close = resolve;
-    });
+    const closed = Promise.withResolvers<void>();
+    this.closed = closed.promise;
     this.#session = new ServerSession(transport, limits, {
       request: (stream, headers) => this.#take(stream, headers),
       pinged: () => this.#takePing(),
@@ -112,7 +111,7 @@ export class ServerConnection implements CallHost {
         idleWatch?.stop();
         this.deadlines.close();
         this.#cancelTimer?.();
-        this.#close();
+        closed.resolve();
       },
     });
     const idleWatch = keepAlive && new IdleWatch(clock, keepAlive, this.#watched());

@@ -1,3 +1,4 @@
+import { onRelease } from '../../../base/index.ts';
 import { EXPOSITION_CONTENT_TYPE, type Family, type Metrics, formatFamilies } from '../../metrics/index.ts';
 import type { MemberApi } from '../../member/index.ts';
 import type { HttpHandler } from '../http/answer.ts';
@@ -12,17 +13,14 @@ export function metricsHandler(member: MemberApi, metrics: Metrics, others: Metr
   for (const code of ['200', '500', '503']) metrics.add('promhttp_metric_handler_requests_total', 0, code);
   return async () => {
     metrics.add('promhttp_metric_handler_requests_in_flight');
-    try {
-      const families = [
-        ...(await memberFamilies(member)),
-        ...metrics.families(),
-        ...processFamilies(),
-        ...others.flatMap((tell) => tell()),
-      ];
-      metrics.add('promhttp_metric_handler_requests_total', 1, '200');
-      return { status: 200, headers: { 'content-type': EXPOSITION_CONTENT_TYPE }, body: formatFamilies(families) };
-    } finally {
-      metrics.add('promhttp_metric_handler_requests_in_flight', -1);
-    }
+    using _inFlight = onRelease(() => metrics.add('promhttp_metric_handler_requests_in_flight', -1));
+    const families = [
+      ...(await memberFamilies(member)),
+      ...metrics.families(),
+      ...processFamilies(),
+      ...others.flatMap((tell) => tell()),
+    ];
+    metrics.add('promhttp_metric_handler_requests_total', 1, '200');
+    return { status: 200, headers: { 'content-type': EXPOSITION_CONTENT_TYPE }, body: formatFamilies(families) };
   };
 }

@@ -1,3 +1,4 @@
+import { whenAborted } from '../../../base/index.ts';
 import { GrpcError, StatusCode } from '../../../protocol/grpc/index.ts';
 import { HealthCheckResponse_ServingStatus as ServingStatus } from '../../../protocol/wire/index.ts';
 import { health } from '../../../protocol/wire/services/health.ts';
@@ -16,7 +17,7 @@ export function serveHealth(routes: Registrar): void {
     health.watch,
     ({ service }, responses, { signal }) => {
       responses.send({ status: service === ALL_SERVICES ? ServingStatus.SERVING : ServingStatus.SERVICE_UNKNOWN });
-      return new Promise((resolve) => signal.addEventListener('abort', () => resolve(), { once: true }));
+      return whenAborted(signal);
     },
     true,
   );

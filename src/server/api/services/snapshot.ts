@@ -1,47 +1,11 @@
 import { createHash } from 'node:crypto';
-import { type CancelSignal, concatBytes } from '../../../base/index.ts';
+import { concatBytes } from '../../../base/index.ts';
 import type { Responses } from '../../../protocol/grpc/server/index.ts';
 import type { SnapshotImage } from '../../member/index.ts';
 import type { SnapshotResponse } from '../../../protocol/wire/index.ts';
 
 /** The chunk size of etcd's servers. */
 const BLOB_BYTES = 32 * 1024;
-
-/** Concurrent snapshots are limited, because each snapshot holds a copy of the database while it is sent. */
-const MAX_CONCURRENT_SNAPSHOTS = 16;
-
-/**
- * Limits the number of snapshots that are sent at the same time. Further requests wait in the order of their arrival.
- */
-export class SnapshotSlots {
-  readonly #waiting = new Set<() => void>();
-  #running = 0;
-
-  /** Waits for a free slot and calls `send`. If the signal is aborted during the wait, `send` is not called. */
-  async run(signal: CancelSignal, send: () => Promise<void>): Promise<void> {
-    if (this.#running < MAX_CONCURRENT_SNAPSHOTS) this.#running++;
-    else if (!(await this.#wait(signal))) return;
-    try {
-      await send();
-    } finally {
-      const [next] = this.#waiting;
-      if (next === undefined) this.#running--;
-      else next();
-    }
-  }
-
-  #wait(signal: CancelSignal): Promise<boolean> {
-    return new Promise((resolve) => {
-      const end = (hasSlot: boolean): void => {
-        this.#waiting.delete(start);
-        resolve(hasSlot);
-      };
-      const start = (): void => end(true);
-      this.#waiting.add(start);
-      signal.addEventListener('abort', () => end(false), { once: true });
-    });
-  }
-}
 
 /** Sends a snapshot in blobs as fast as the client reads, followed by its SHA-256 digest. */
 export async function sendSnapshot(image: SnapshotImage, responses: Responses<SnapshotResponse>): Promise<void> {

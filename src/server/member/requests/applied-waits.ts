@@ -1,4 +1,4 @@
-import { type CancelSignal, isError } from '../../../base/index.ts';
+import { asError, type CancelSignal } from '../../../base/index.ts';
 
 interface Waiter {
   readonly index: bigint;
@@ -52,7 +52,7 @@ export class AppliedWaits {
     const abort = (): void => {
       this.#waiters = this.#waiters.filter((waiter) => waiter.signal !== signal || waiter.index !== index);
       const reason: unknown = signal.reason;
-      reject(isError(reason) ? reason : new Error(String(reason)));
+      reject(asError(reason));
     };
     signal.addEventListener('abort', abort, { once: true });
     return () => signal.removeEventListener('abort', abort);

@@ -1,4 +1,4 @@
-import type { CancelSignal } from '../../../base/index.ts';
+import { type CancelSignal, sleep } from '../../../base/index.ts';
 import { EtcdError, etcdErrors } from '../../../protocol/wire/etcd-error.ts';
 import type { Core } from '../core.ts';
 import type { PeerService } from '../network.ts';
@@ -58,7 +58,7 @@ const REFUSALS: ReadonlySet<string> = new Set(
 const isRefusal = ({ message }: EtcdError): boolean => REFUSALS.has(message);
 
 /**
- * Like `pause`, but also resolves when the member stops, or as soon as `condition` holds. The condition is checked when
+ * Like `sleep`, but also resolves when the member stops, or as soon as `condition` holds. The condition is checked when
  * a leader is found or lost, and when entries are applied, which includes the first entry of each new leader.
  */
 export async function pauseUntil(
@@ -80,22 +80,8 @@ export async function pauseUntil(
   const unsubscribe = core.leadership.onPresence(check);
   signal?.addEventListener('abort', end, { once: true });
   followLog().catch(end);
-  await pause(core, delayMs, over.signal);
+  await sleep(delayMs, over.signal, core.clock);
   end();
   unsubscribe();
   signal?.removeEventListener('abort', end);
-}
-
-/** Resolves early when the signal aborts. */
-export function pause({ clock }: Pick<Core, 'clock'>, delayMs: number, signal?: CancelSignal): Promise<void> {
-  if (signal?.aborted) return Promise.resolve();
-  return new Promise((resolve) => {
-    const done = (): void => {
-      cancel();
-      signal?.removeEventListener('abort', done);
-      resolve();
-    };
-    const cancel = clock.after(delayMs, done);
-    signal?.addEventListener('abort', done, { once: true });
-  });
 }

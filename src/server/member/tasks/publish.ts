@@ -1,4 +1,4 @@
-import { messageOf } from '../../../base/index.ts';
+import { messageOf, sleep } from '../../../base/index.ts';
 import type { Core } from '../core.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
 
@@ -20,7 +20,7 @@ export async function publish(core: Core, name: string, clientUrls: readonly str
       const message = 'failed to publish local member to cluster through raft';
       core.log({ level: 'warn', message, fields: { ...fields, error: messageOf(error) } });
       // A proposal can fail immediately, so wait before the next attempt.
-      await new Promise<void>((resolve) => void core.clock.after(core.limits.heartbeatMs, resolve));
+      await sleep(core.limits.heartbeatMs, undefined, core.clock);
     }
   }
   return false;

@@ -53,6 +53,7 @@ export function measuredFiles(inner: FileSystem, clock: Clock, metrics: Metrics)
         metrics.observe(syncs, secondsSince(clock, sinceMs));
       },
       close: () => file.close(),
+      [Symbol.dispose]: () => file.close(),
     };
   }
 }

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
 import type { TakeLock } from '../../../../src/base/files/file-lock.ts';
 import { nodeFiles } from '../../../../src/base/files/node-files.ts';
-import type { File, FileSystem } from '../../../../src/base/index.ts';
+import { type File, type FileSystem, onRelease } from '../../../../src/base/index.ts';
 import { thisMachine } from '../../../../src/offline/snapshot/index.ts';
 
 export interface Stepped {
@@ -45,7 +45,7 @@ export function stepped(onStep: (step: string) => void): Stepped {
           lock.release();
         }
       };
-      return { held: lock.held, release };
+      return { held: lock.held, ...onRelease(release) };
     },
   };
 }

@@ -1,4 +1,5 @@
 import { expect } from 'vitest';
+import { onRelease } from '../../../../src/base/index.ts';
 import { openDatabase } from '../../../../src/storage/bbolt/index.ts';
 import { salvage, type Salvaged, type SalvageOptions } from '../../../../src/offline/rescue/index.ts';
 import { KeyValueReader } from '../../../../src/storage/schema/index.ts';
@@ -6,7 +7,7 @@ import { verifySnapshot } from '../../../../src/offline/snapshot/index.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import type { Model, Tree } from './history.ts';
 
-export const noLock = async () => ({ held: true, release: () => undefined });
+export const noLock = async () => ({ held: true, ...onRelease(() => undefined) });
 
 export function filesOf(tree: Tree): MemoryFiles {
   const files = new MemoryFiles();

@@ -209,6 +209,7 @@ const claim = (size: number, bytes: Uint8Array): File => ({
   fsync: () => undefined,
   fdatasync: () => undefined,
   fdatasyncAsync: () => Promise.reject(new Error('unused')),
+  [Symbol.dispose]: () => undefined,
   close: () => undefined,
 });
 

@@ -51,6 +51,7 @@ const slow = (chunk: number): File & { content: number[] } => {
     readAtAsync: () => Promise.reject(new Error('unused')),
     writeAtAsync: () => Promise.resolve(0),
     fdatasyncAsync: () => Promise.resolve(),
+    [Symbol.dispose]: () => undefined,
     truncate: () => {},
     fsync: () => {},
     fdatasync: () => {},

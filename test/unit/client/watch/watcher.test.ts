@@ -1,8 +1,9 @@
 import { setMaxListeners } from 'node:events';
 import { describe, expect, it } from 'vitest';
+import { Semaphore } from '../../../../src/base/waiting/semaphore.ts';
 import type { WatchSpec, WatchUpdate } from '../../../../src/client/index.ts';
 import { ClientError } from '../../../../src/client/index.ts';
-import { CreationQueue, Watcher, type WatchOptions } from '../../../../src/client/watch/index.ts';
+import { Watcher, type WatchOptions } from '../../../../src/client/watch/index.ts';
 import { GrpcError, StatusCode } from '../../../../src/protocol/grpc/index.ts';
 import { CUT, event, FakeWatchServer, header, type Script } from '../support/watch-server.ts';
 
@@ -301,7 +302,7 @@ describe('many watches', () => {
     let [opening, mostOpening, opened] = [0, 0, 0];
     const source = {
       ...server.source,
-      creations: new CreationQueue(),
+      creations: new Semaphore(100),
       async open(options: WatchOptions) {
         mostOpening = Math.max(mostOpening, ++opening);
         await new Promise(setImmediate);

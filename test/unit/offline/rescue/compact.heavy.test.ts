@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { FileError } from '../../../../src/base/index.ts';
+import { FileError, onRelease } from '../../../../src/base/index.ts';
 import type { CompactDependencies } from '../../../../src/offline/rescue/compact/compact.ts';
 import { compact, type CompactOptions, inspectDataDirs } from '../../../../src/offline/rescue/index.ts';
 import { AlarmType } from '../../../../src/protocol/wire/index.ts';
@@ -205,7 +205,7 @@ describe('compact changes nothing', () => {
 
   it('if file locks are unavailable, offline compact needs --force, and still stops if a server starts', async () => {
     const files = await filesOf(fullLog());
-    const unheld = { held: false, release: () => undefined };
+    const unheld = { held: false, ...onRelease(() => undefined) };
     await expectRefusal(files, 'not-locked', { lock: async () => unheld });
     const database = files.bytes(DB);
     const forced = (meanwhile: () => void) => {

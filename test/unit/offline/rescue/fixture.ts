@@ -1,3 +1,4 @@
+import { onRelease } from '../../../../src/base/index.ts';
 import { type ConfChangeV1, encodeConfChange } from '../../../../src/server/raft/index.ts';
 import { salvage, type SalvageOptions } from '../../../../src/offline/rescue/index.ts';
 import { encodeMemberRecord, segmentFileName } from '../../../../src/storage/schema/index.ts';
@@ -137,7 +138,7 @@ export class Log {
 
 export const dependenciesOf = (files: MemoryFiles) => ({
   files,
-  lock: async () => ({ held: true, release: () => undefined }),
+  lock: async () => ({ held: true, ...onRelease(() => undefined) }),
 });
 
 export const run = (files: MemoryFiles, options: Partial<SalvageOptions> = {}) =>

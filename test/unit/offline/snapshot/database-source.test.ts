@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { readText } from '../../../../src/base/files/text-files.ts';
+import { onRelease } from '../../../../src/base/index.ts';
 import { openSource, type SourceOptions } from '../../../../src/offline/snapshot/index.ts';
 import { databaseBytes, withDigest } from './sample-snapshot.ts';
 import { MadeUpMachine } from '../../../support/fakes/temporary-space.ts';
@@ -16,7 +17,7 @@ function setUp() {
   const locked: string[] = [];
   const lock: SourceOptions['lock'] = async (path, timeoutMs) => {
     locked.push(`${path} ${timeoutMs}`);
-    return { held: true, release: () => void locked.push(`${path} released`) };
+    return { held: true, ...onRelease(() => void locked.push(`${path} released`)) };
   };
   return {
     files,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { LogEvent } from '../../../../src/base/index.ts';
+import { type LogEvent, onRelease } from '../../../../src/base/index.ts';
 import { updateFile } from '../../../../src/storage/bbolt/index.ts';
 import { defragment, type DefragmentOptions } from '../../../../src/offline/snapshot/index.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
@@ -20,7 +20,7 @@ function directory(): MemoryFiles {
 
 function run(files: MemoryFiles, more: Partial<DefragmentOptions> = {}): { done: Promise<void>; told: LogEvent[] } {
   const told: LogEvent[] = [];
-  const lock: DefragmentOptions['lock'] = async () => ({ held: true, release: () => files.calls.push('release') });
+  const lock: DefragmentOptions['lock'] = async () => ({ held: true, ...onRelease(() => files.calls.push('release')) });
   return {
     told,
     done: defragment({ dataDir: '/data', lockTimeoutMs: 1, files, lock, log: (e) => told.push(e), ...more }),
@@ -31,7 +31,7 @@ describe('defragmenting a data directory', () => {
   it('offline defrag changes nothing if a running etcd could go unnoticed', async () => {
     const files = directory();
     const before = files.bytes(DATABASE);
-    const { done } = run(files, { lock: async () => ({ held: false, release: () => undefined }) });
+    const { done } = run(files, { lock: async () => ({ held: false, ...onRelease(() => undefined) }) });
     await expect(done).rejects.toMatchObject({ details: printedAs([expect.stringMatching(/flock .* standalone/)]) });
     expect(files.bytes(DATABASE)).toEqual(before);
   });
@@ -39,7 +39,7 @@ describe('defragmenting a data directory', () => {
   it('offline defrag needs no lock if /proc/locks shows all processes', async () => {
     const files = directory();
     const before = files.bytes(DATABASE).length;
-    await run(files, { lock: async () => ({ held: false, isSurelyFree: true, release: () => undefined }) }).done;
+    await run(files, { lock: async () => ({ held: false, isSurelyFree: true, ...onRelease(() => undefined) }) }).done;
     expect(files.bytes(DATABASE).length).toBeLessThan(before);
   });
 

@@ -15,7 +15,7 @@ import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import type { TakeLock } from '../../../../src/base/files/file-lock.ts';
 import { nodeFiles } from '../../../../src/base/files/node-files.ts';
-import { FileError, type FileSystem } from '../../../../src/base/index.ts';
+import { FileError, type FileSystem, onRelease } from '../../../../src/base/index.ts';
 import { LockedDatabase, tryLink } from '../../../../src/offline/snapshot/member-files/locked-database.ts';
 import { META_PAGE_BYTES } from '../../../../src/storage/bbolt/index.ts';
 import { databaseOf, someHistory, useScratch } from '../../cli/commands/offline/scratch.ts';
@@ -48,7 +48,7 @@ const takeLock: TakeLock = async (locked) => {
   const { ino } = statSync(locked);
   if (ours.has(ino) || theirs.has(ino)) throw failure('EWOULDBLOCK');
   ours.add(ino);
-  return { held: true, release: () => void ours.delete(ino) };
+  return { held: true, ...onRelease(() => void ours.delete(ino)) };
 };
 
 const lock = (files: Partial<FileSystem> = {}, take = takeLock): Promise<LockedDatabase> =>
@@ -108,7 +108,7 @@ describe('a database that exists', () => {
     const database = await lock({}, async () =>
       calls++ === 1
         ? Promise.reject(failure('EWOULDBLOCK'))
-        : { held: false, isSurelyFree: true, release: () => undefined },
+        : { held: false, isSurelyFree: true, ...onRelease(() => undefined) },
     );
     await expect(database.replace(next)).rejects.toMatchObject({ code: 'EWOULDBLOCK' });
     expect([database.isUnprotected, readFileSync(path)]).toEqual([true, OLD]);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { FileError, type LogEvent } from '../../../../src/base/index.ts';
+import { FileError, type LogEvent, onRelease } from '../../../../src/base/index.ts';
 import { updateFile } from '../../../../src/storage/bbolt/index.ts';
 import { migrate, type MigrateOptions, parseTargetVersion, restore } from '../../../../src/offline/snapshot/index.ts';
 import { EMPTY_SNAPSHOT, type Entry, LogWriter, readSnapshotMarks } from '../../../../src/storage/wal/index.ts';
@@ -72,7 +72,7 @@ async function run(files: MemoryFiles, target: string, more: Partial<MigrateOpti
     files,
     lock: async () => {
       held++;
-      return { held: true, release: () => held-- };
+      return { held: true, ...onRelease(() => held--) };
     },
     ...more,
   };
@@ -230,7 +230,7 @@ describe('a migration', () => {
       target: parseTargetVersion('3.6'),
       lockTimeoutMs: 0,
       files,
-      lock: async () => ({ held: true, release: () => undefined }),
+      lock: async () => ({ held: true, ...onRelease(() => undefined) }),
     });
     await expect(failure).rejects.toThrow(`${DATABASE}: invalid database`);
   });
@@ -257,7 +257,7 @@ describe('a migration', () => {
         target: parseTargetVersion('3.7'),
         lockTimeoutMs: 0,
         files,
-        lock: async () => ({ held: true, release: () => undefined }),
+        lock: async () => ({ held: true, ...onRelease(() => undefined) }),
       }).catch((error: unknown) => expect(error).toBeInstanceOf(FileError));
       for (const keeps of [true, false]) {
         const { meta } = contentOf(

@@ -1,5 +1,6 @@
 /** Every member that has first started with the default peer URL has the same ID. */
 import { expect, it } from 'vitest';
+import { onRelease } from '../../../../src/base/index.ts';
 import { restore, restoreMember } from '../../../../src/offline/snapshot/index.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { MEMBERS, snapshotOf } from './sample-members.ts';
@@ -7,7 +8,7 @@ import { contentOf } from './sample-snapshot.ts';
 
 const DEFAULT_URL = 'http://localhost:2380';
 const machine = {
-  lock: async () => ({ held: true, release: () => undefined }),
+  lock: async () => ({ held: true, ...onRelease(() => undefined) }),
   isLogInUse: () => false,
   freeBytes: () => 1e12,
 };

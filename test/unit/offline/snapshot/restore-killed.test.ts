@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { FileError } from '../../../../src/base/index.ts';
+import { FileError, onRelease } from '../../../../src/base/index.ts';
 import { restoreMember } from '../../../../src/offline/snapshot/index.ts';
 import type { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { DATA, DATABASE, RestoreBench, SNAPSHOT } from './restore-bench.ts';
 import { MEMBERS, snapshotOf } from './sample-members.ts';
 
 const machine = {
-  lock: async () => ({ held: true, release: () => undefined }),
+  lock: async () => ({ held: true, ...onRelease(() => undefined) }),
   isLogInUse: () => false,
   freeBytes: () => 1e12,
 };

@@ -1,10 +1,11 @@
 import { expect, it } from 'vitest';
+import { onRelease } from '../../../../src/base/index.ts';
 import { restoreMember } from '../../../../src/offline/snapshot/index.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { MEMBERS, snapshotOf } from './sample-members.ts';
 
 const machine = {
-  lock: async () => ({ held: true, release: () => undefined }),
+  lock: async () => ({ held: true, ...onRelease(() => undefined) }),
   isLogInUse: () => false,
   freeBytes: () => 1e12,
 };

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { NOT_LOCKED } from '../../../../src/base/files/file-lock.ts';
-import { FileError } from '../../../../src/base/index.ts';
+import { FileError, onRelease } from '../../../../src/base/index.ts';
 import {
   isRestoreUnfinished,
   type MemberRestoreOptions,
@@ -27,7 +27,7 @@ beforeEach(() => {
 });
 
 const machine: NonNullable<MemberRestoreOptions['machine']> = {
-  lock: async () => ({ held: true, release: () => undefined }),
+  lock: async () => ({ held: true, ...onRelease(() => undefined) }),
   isLogInUse: () => false,
   freeBytes: () => 1e12,
 };
@@ -133,7 +133,7 @@ describe('a member that is in the way', () => {
     await restore('m1', {
       replace: true,
       walDir: '/logs/wal',
-      machine: { ...machine, lock: async () => ({ held: true, release }) },
+      machine: { ...machine, lock: async () => ({ held: true, ...onRelease(release) }) },
     });
     const found = files.crash();
     expect(found.list(DATA)).toEqual(['member']);
@@ -168,7 +168,7 @@ describe('a member that is in the way', () => {
       message: 'another restore is running in "/out/new"',
       details: printedAs(['hint: wait until it has ended']),
     });
-    const withoutLocks = { ...machine, lock: async () => ({ held: false, release: () => undefined }) };
+    const withoutLocks = { ...machine, lock: async () => ({ held: false, ...onRelease(() => undefined) }) };
     await expect(restore('m1', { dataDir: '/out/new', machine: withoutLocks })).rejects.toMatchObject({
       details: printedAs([expect.stringContaining('if it was killed, remove /out/new/member.restoring')]),
     });
@@ -181,7 +181,7 @@ describe('a member that is in the way', () => {
     await expect(restore('m1', { replace: true, machine: { ...machine, lock } })).rejects.toMatchObject({
       code: 'EIO',
     });
-    const withoutLocks = { ...machine, lock: async () => ({ held: false, release: () => undefined }) };
+    const withoutLocks = { ...machine, lock: async () => ({ held: false, ...onRelease(() => undefined) }) };
     await expect(restore('m1', { replace: true, machine: withoutLocks })).rejects.toThrow(NOT_LOCKED);
     expect(files.bytes(DATABASE)).toEqual(old);
   });

@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
+import { onRelease } from '../../../../src/base/index.ts';
 import {
   type MemberRestoreOptions,
   type RestoredMember,
@@ -37,7 +38,7 @@ beforeEach(() => {
 });
 
 const machine: NonNullable<MemberRestoreOptions['machine']> = {
-  lock: async () => ({ held: true, release: () => undefined }),
+  lock: async () => ({ held: true, ...onRelease(() => undefined) }),
   isLogInUse: () => false,
   freeBytes: () => 1e12,
 };

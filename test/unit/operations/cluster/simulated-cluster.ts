@@ -1,11 +1,11 @@
 /** A cluster on fake timers that answers as etcd does when members are down, cut off, busy or full. */
 import { Readable } from 'node:stream';
 import { onTestFinished, vi } from 'vitest';
-import { Deadline } from '../../../../src/base/index.ts';
+import { Deadline, sleep } from '../../../../src/base/index.ts';
 import { type CallBounds, type Client, type ClientConfig, ClientError } from '../../../../src/client/index.ts';
 import { parseMetrics, type PeerAnswer } from '../../../../src/client/inspect/index.ts';
 import { StatusCode } from '../../../../src/protocol/grpc/index.ts';
-import { type Inspector, isLockAlarm, type MemberDirectory, sleep } from '../../../../src/operations/cluster/index.ts';
+import { type Inspector, isLockAlarm, type MemberDirectory } from '../../../../src/operations/cluster/index.ts';
 import { OperationError } from '../../../../src/base/operation-error.ts';
 import type { ClusterAccess } from '../../../../src/operations/index.ts';
 import type { AlarmMember, Member, StatusResponse } from '../../../../src/protocol/wire/index.ts';

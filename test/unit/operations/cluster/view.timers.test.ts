@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { sleep } from '../../../../src/base/index.ts';
 import { ClientError } from '../../../../src/client/index.ts';
 import {
   compactLatest,
@@ -6,7 +7,6 @@ import {
   isAnswering,
   problemText,
   promoteMember,
-  sleep,
   surveyMembers,
   viewCluster,
 } from '../../../../src/operations/cluster/index.ts';

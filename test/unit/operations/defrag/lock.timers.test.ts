@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { Deadline } from '../../../../src/base/index.ts';
-import { newLockAlarmId, sleep } from '../../../../src/operations/cluster/index.ts';
+import { Deadline, sleep } from '../../../../src/base/index.ts';
+import { newLockAlarmId } from '../../../../src/operations/cluster/index.ts';
 import { denied, finish, inTurn, LOCK_ID, rpcError, SimulatedCluster, timeout } from '../cluster/simulated-cluster.ts';
 import { defrag, start } from './run-defrag.ts';
 

@@ -1,5 +1,6 @@
 import { vi } from 'vitest';
 import { readText } from '../../../../src/base/files/text-files.ts';
+import { onRelease } from '../../../../src/base/index.ts';
 import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
 import { createInspector } from '../../../../src/operations/cluster/index.ts';
 import { type MirrorOptions, runMirror } from '../../../../src/operations/mirror/index.ts';
@@ -26,7 +27,7 @@ export function scene(from = new KeyStore(original), to = new KeyStore(), gather
     tryLock: (path) =>
       locks.has(path) || !files.stat(path)
         ? undefined
-        : locks.add(path) && { held: true, release: () => locks.delete(path) },
+        : locks.add(path) && { held: true, ...onRelease(() => locks.delete(path)) },
     spool: memorySpool(),
     sleep: (_, signal) => new Promise((resolve) => (signal ? sleepers.push(resolve) : setImmediate(resolve))),
     gatherMs,
