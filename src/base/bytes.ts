@@ -1,3 +1,6 @@
+/** An empty array cannot be changed, so all code can share this one. */
+export const NO_BYTES: Uint8Array<ArrayBuffer> = new Uint8Array(0);
+
 /**
  * Compares two byte arrays like Go's bytes.Compare: returns a negative number, zero or a positive number. A prefix
  * sorts before longer arrays.
@@ -64,7 +67,7 @@ export const latin1 = (bytes: Uint8Array): string => asBuffer(bytes).toString('l
 /** Returns the bytes as lower-case hex, two digits each: `666f6f`. */
 export const hexOf = (bytes: Uint8Array): string => asBuffer(bytes).toString('hex');
 
-// With this table, a dump with --hex takes half the time of a replacement in the result of `hexOf`. It is created on
+// With this table, a dump with --hex takes half the time of a replacement in the result of `toHex`. It is created on
 // first use, because most commands do not need it.
 let escapes: readonly string[] | undefined;
 

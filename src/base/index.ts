@@ -14,6 +14,7 @@ export {
   hexEscape,
   hexOf,
   latin1,
+  NO_BYTES,
   prefixEnd,
 } from './bytes.ts';
 export type { CancelSignal } from './cancel-signal.ts';
@@ -72,10 +73,11 @@ export {
 export { type LogEvent, logOf, type LogSink, type LogValue } from './log-event.ts';
 export { closing, fileError, isPresent, systemPath } from './files/system-files.ts';
 export { numberOf } from './number-of.ts';
+export { counted, plural } from './plural.ts';
 export { partitionPoint } from './partition-point.ts';
 export { escapeControls, printable, unprintable } from './printable.ts';
 export { chain, group, pipeline } from './advice/printed-chain.ts';
-export { asUtf8, decodeSavedText, isWideText, textDecoderFor, WIDE_TEXT } from './saved-text.ts';
+export { asUtf8, decodeSavedText, isWideText, textDecoderFor, WIDE_TEXT, withoutByteOrderMark } from './saved-text.ts';
 export {
   type Advice,
   advice,

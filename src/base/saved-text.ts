@@ -21,6 +21,9 @@ export function decodeSavedText(bytes: Uint8Array): string {
   return text;
 }
 
+/** For text that was decoded with its mark, because its other bytes have to stay as they are. */
+export const withoutByteOrderMark = (text: string): string => text.replace(/^\ufeff/, '');
+
 export const WIDE_TEXT = 'the file is not UTF-8: it seems to be UTF-32, or UTF-16 without a byte order mark';
 
 /** Such text is decoded without an error, and would fail later because of characters that nobody can see. */

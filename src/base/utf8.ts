@@ -1,10 +1,12 @@
+import { isUtf8 } from 'node:buffer';
+import { asBuffer } from './bytes.ts';
+
 /** The code point with which Go replaces invalid UTF-8. */
 export const replacementRune = 0xfffd;
 
 const encoder = new TextEncoder();
 /* Created on first use, because short commands need none. */
 let decoder: InstanceType<typeof TextDecoder> | undefined;
-let strictDecoder: InstanceType<typeof TextDecoder> | undefined;
 
 /** Encodes a string as UTF-8. A lone surrogate becomes U+FFFD. */
 export function utf8Encode(text: string): Uint8Array {
@@ -13,18 +15,8 @@ export function utf8Encode(text: string): Uint8Array {
 
 /** Decodes bytes that are completely valid UTF-8; otherwise returns undefined. */
 export function utf8DecodeStrict(bytes: Uint8Array): string | undefined {
-  try {
-    // Buffer.toString is faster than TextDecoder. It replaces invalid bytes with U+FFFD, so only a result that contains
-    // U+FFFD needs the strict decoder.
-    const text = Buffer.isBuffer(bytes) ? bytes.toString() : undefined;
-    if (text?.includes('\ufffd') === false) return text;
-    strictDecoder ??= new TextDecoder('utf-8', { ignoreBOM: true, fatal: true });
-    return strictDecoder.decode(bytes);
-  } catch (error) {
-    // Other errors, such as running out of memory, do not mean that the bytes are invalid.
-    if (Reflect.get(Object(error), 'name') !== 'TypeError') throw error;
-    return undefined;
-  }
+  if (!isUtf8(bytes)) return undefined;
+  return (Buffer.isBuffer(bytes) ? bytes : asBuffer(bytes)).toString();
 }
 
 /**

@@ -181,9 +181,7 @@ class Attempt<Value> implements Draft<Value> {
 
   #read(key: Uint8Array): Promise<RangeResponse> {
     const id = rawText(key);
-    const known = this.#reads.get(id) ?? { key, response: this.#fetch(key) };
-    this.#reads.set(id, known);
-    return known.response;
+    return this.#reads.getOrInsertComputed(id, () => ({ key, response: this.#fetch(key) })).response;
   }
 
   /**

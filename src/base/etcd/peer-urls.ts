@@ -39,7 +39,7 @@ export function parsePeerUrlMap(text: string): PeerUrlMap {
     if (pair === '') continue;
     const at = pair.indexOf('=');
     const [name, url] = at < 0 ? [pair, ''] : [pair.slice(0, at), pair.slice(at + 1)];
-    texts.set(name, [...(texts.get(name) ?? []), url]);
+    texts.getOrInsert(name, []).push(url);
   }
   return new Map([...texts].map(([name, urls]) => [name, parsePeerUrls(urls)]));
 }

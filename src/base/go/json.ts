@@ -61,7 +61,7 @@ export function formatJson(value: JsonInput): string {
   }
   if (typeof value === 'string') return quoteJson(value);
   if (value instanceof Uint8Array) {
-    return `"${Buffer.from(value.buffer, value.byteOffset, value.length).toString('base64')}"`;
+    return `"${value.toBase64()}"`;
   }
   let members = '';
   if (isList(value)) {

@@ -3,6 +3,7 @@ import { nodeFiles } from '../../base/files/node-files.ts';
 import {
   attempt,
   correction,
+  counted,
   etcdctl,
   hint,
   type Message,
@@ -62,7 +63,7 @@ export async function missingKeyHint(
   const folder = key.at(-1) === SLASH ? key : Buffer.concat([key, Uint8Array.of(SLASH)]);
   const count = await countKeys(context, { ...prefixRange(folder), revision, serializable });
   if (!count) return undefined;
-  const keys = count === 1n ? '1 key begins' : `${count} keys begin`;
+  const keys = counted(count, 'key begins', 'keys begin');
   const finding = `there is no key ${printable(key)}, but ${keys} with ${printable(folder)}`;
   const flags = command === 'del' ? '--prefix --dry-run --prev-kv' : '--prefix';
   const change = folder === key ? `add ${flags}` : `use ${shellWord(folder)} with ${flags}`;

@@ -1,10 +1,10 @@
 /** Errors of the commands that change many keys in several transactions. */
-import { type Detail, detailsOf, messageOf } from '../../base/index.ts';
+import { counted, type Detail, detailsOf, messageOf } from '../../base/index.ts';
 import type { Outcome } from '../../operations/guarded-writer/index.ts';
 import { CliError } from '../errors/errors.ts';
 import { ExitCode, interruptExitCode } from '../errors/exit-codes.ts';
 
-export const keyCount = (count: number | bigint): string => (Number(count) === 1 ? '1 key' : `${count} keys`);
+export const keyCount = (count: number | bigint): string => counted(count, 'key');
 
 interface Stopped {
   /** How far the command got, such as `mv stopped after 64 of 100 keys`. */

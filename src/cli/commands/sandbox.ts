@@ -1,6 +1,7 @@
 import { tmpdir } from 'node:os';
 import { resolve as resolvePath } from 'node:path';
 import {
+  counted,
   type Detail,
   detailsOf,
   etcdctl,
@@ -110,7 +111,7 @@ async function runShell(
   if (interrupted.aborted) return ExitCode.Success;
   const shell = prepareShell(context.io.env, sandbox);
   const data = dataDir === undefined ? 'in memory' : `in ${dataDir}`;
-  const title = `sandbox: a temporary cluster of ${size === 1 ? '1 member' : `${size} members`}, with its data ${data}`;
+  const title = `sandbox: a temporary cluster of ${counted(size, 'member')}, with its data ${data}`;
   context.inform(explained(title, [...sandbox.endpoints.map((url) => `endpoint: ${url}`), ...shell.banner]));
   const options = { env: { ...sandbox.env, ...shell.env }, prefersOwnTools: true };
   using _shell = onRelease(() => shell.remove());

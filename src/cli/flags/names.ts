@@ -5,14 +5,8 @@ import type { FlagSpec, FlagSpecs } from './spec.ts';
 const names = new Map<string, string>();
 
 /** Converts a key to the name on the command line: `printValueOnly` -> `print-value-only`. */
-export function flagName(key: string): string {
-  let name = names.get(key);
-  if (name === undefined) {
-    name = key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
-    names.set(key, name);
-  }
-  return name;
-}
+export const flagName = (key: string): string =>
+  names.getOrInsertComputed(key, () => key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`));
 
 /** A flag with its key in the `FlagSpecs` record and its name on the command line. */
 export interface NamedFlag {

@@ -20,7 +20,7 @@ function forksOf(names: readonly string[]): Forks {
   const sorted = [...new Set(names)].sort();
   for (const [at, name] of sorted.slice(1).entries()) {
     const length = sharedLength(name, sorted[at] ?? '');
-    forks.set(length, (forks.get(length) ?? new Set<string>()).add(name.slice(0, length)));
+    forks.getOrInsert(length, new Set()).add(name.slice(0, length));
   }
   return forks;
 }

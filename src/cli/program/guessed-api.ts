@@ -1,5 +1,5 @@
 /** Names a choice of the API that the user may not have meant. A script is told only where a wrong guess looks like success. */
-import { cause, hint, warning } from '../../base/index.ts';
+import { cause, hint, plural, warning } from '../../base/index.ts';
 import { commandError } from '../errors/errors.ts';
 import { isPersonAtShell } from '../io/audience.ts';
 import type { Output } from '../io/io.ts';
@@ -30,7 +30,7 @@ function textOf({ v2Flags }: Guess): string {
   const typed = v2Flags.map((flag) => (flag.length === 1 ? `-${flag}` : `--${flag}`));
   const spelt = v2Flags.flatMap((flag) => IN_V3[flag] ?? []);
   const advice = spelt.length > 0 ? `write ${spelt.join(', ')} instead` : 'leave it out';
-  return `${typed.join(', ')} ${typed.length === 1 ? 'selects' : 'select'} the v2 API, which has its own keys and users. For v3, ${advice}`;
+  return `${typed.join(', ')} ${plural(typed.length, 'selects', 'select')} the v2 API, which has its own keys and users. For v3, ${advice}`;
 }
 
 function observed(output: Output, onWrite: () => void): Output {

@@ -126,9 +126,7 @@ export class LiveContext implements Context {
     const what = isReached ? 'no leader can be reached' : unreachable;
     const message = reworded(explained(warning`${what}, still trying`, explanationLines(explanations)), reword);
     const key = JSON.stringify(message);
-    if ((this.#reporters.get(key) ?? reporter) !== reporter) return;
-    this.#reporters.set(key, reporter);
-    this.report(message);
+    if (this.#reporters.getOrInsert(key, reporter) === reporter) this.report(message);
   }
 
   freshBounds(): CallBounds {

@@ -1,4 +1,4 @@
-import { advice, etcdctl, isError } from '../../base/index.ts';
+import { advice, etcdctl, isError, plural } from '../../base/index.ts';
 import { GrpcError, TransportFailure } from '../../protocol/grpc/index.ts';
 import type { Explanation } from '../errors.ts';
 import type { Quorum, Situation, Voter } from './situation.ts';
@@ -48,7 +48,7 @@ const cutOff = (witness: string, led: readonly Voter[]): Explanation => ({
 /** @param missing how many more members a quorum needs */
 function summaryOf(voters: readonly Voter[], missing: number): Explanation {
   const up = voters.filter(({ leader }) => leader !== undefined);
-  const answer = `${up.length} of ${voters.length} voting members ${up.length === 1 ? 'answers' : 'answer'} (${namesOf(up)})`;
+  const answer = `${up.length} of ${voters.length} voting members ${plural(up.length, 'answers', 'answer')} (${namesOf(up)})`;
   if (missing > 0) {
     return {
       cause: `quorum is lost: ${answer}, ${up.length + missing} are needed`,

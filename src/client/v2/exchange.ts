@@ -90,7 +90,7 @@ async function answerOn(
   onHeaders?: () => void,
 ): Promise<Answer> {
   // As in Go, `-u "$NAME:$PASSWORD"` with empty variables means the guest.
-  const login = user?.name && Buffer.from(rawTextBytes(`${user.name}:${user.password}`)).toString('base64');
+  const login = user?.name && rawTextBytes(`${user.name}:${user.password}`).toBase64();
   const headers = {
     host: address.kind === 'tcp' ? formatAddress(address) : 'localhost',
     ...(watchSockets && { connection: 'keep-alive' }),

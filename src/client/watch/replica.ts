@@ -1,5 +1,5 @@
 /** A copy of a range that outlasts compactions and restores: for live maps, observers, and `watch --initial` and `--until`. */
-import { childController, equalBytes, rawText, rawTextBytes } from '../../base/index.ts';
+import { childController, equalBytes, NO_BYTES, rawText, rawTextBytes } from '../../base/index.ts';
 import {
   type Event,
   Event_EventType,
@@ -16,7 +16,6 @@ import type { KeyPages, PageOfKeys } from '../pages/pages.ts';
 import { pause } from '../pause.ts';
 
 const PROXY_CHECK_MS = 3000;
-const NO_BYTES = new Uint8Array();
 
 export type KeyEvent = Event & { readonly kv: KeyValue };
 

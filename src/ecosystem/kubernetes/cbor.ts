@@ -75,7 +75,7 @@ class CborReader {
     const count = this.#count(length);
     const start = this.#take(count);
     const bytes = this.#bytes.subarray(start, start + count);
-    return isBase64 ? Buffer.from(bytes).toString('base64') : utf8Decode(bytes);
+    return isBase64 ? bytes.toBase64() : utf8Decode(bytes);
   }
 
   #simple(minor: number): JsonValue {

@@ -1,5 +1,5 @@
 import { JsonLimitError, type JsonValue, parseJson } from '../../base/parse-json.ts';
-import { formatDuration, utf8Decode } from '../../base/index.ts';
+import { formatDuration, NO_BYTES, utf8Decode } from '../../base/index.ts';
 import { DecoderLimitError, finite } from './decoder-limit.ts';
 import { type ProtobufReader, Wire } from './protobuf-reader.ts';
 import type { PlainType } from './schema.ts';
@@ -51,11 +51,9 @@ interface Pair {
   bytes: Uint8Array;
 }
 
-const nothing = new Uint8Array();
-
 /** Every type with a custom JSON form is a message with at most two integers and one byte string. */
 function readPair(reader: ProtobufReader): Pair {
-  const pair: Pair = { first: 0n, second: 0n, bytes: nothing };
+  const pair: Pair = { first: 0n, second: 0n, bytes: NO_BYTES };
   while (!reader.isDone) {
     const { number, wire } = reader.tag();
     if (wire === Wire.Varint && number === 1) pair.first = reader.int64();
@@ -81,6 +79,6 @@ function embeddedJson(bytes: Uint8Array): JsonValue {
     return parseJson(utf8Decode(bytes));
   } catch (error) {
     if (error instanceof JsonLimitError) throw new DecoderLimitError('json', error.message);
-    return Buffer.from(bytes).toString('base64');
+    return bytes.toBase64();
   }
 }

@@ -45,10 +45,9 @@ export async function readabilityChecker(
   const known = new Map<string, Coverage>();
   return (key, value, resource) => {
     const root = rootOf(Buffer.from(key).toString('latin1')) ?? '';
-    const coverage =
-      known.get(root + resource) ?? coverageOf(encryption, root, resource, customResources.has(resource));
-    known.set(root + resource, coverage);
-    const { providers, isCovered, isBuiltIn } = coverage;
+    const { providers, isCovered, isBuiltIn } = known.getOrInsertComputed(root + resource, () =>
+      coverageOf(encryption, root, resource, customResources.has(resource)),
+    );
     const by = encryptedBy(value);
     const judge = (plain: Uint8Array): Readability =>
       judgeDecoded(decode(plain), Buffer.from(plain), by, isBuiltIn ? resource : undefined);

@@ -21,11 +21,7 @@ export class SparseBytes {
   write(bytes: Uint8Array, position: number): void {
     for (let done = 0; done < bytes.length;) {
       const { index, offset, count } = piece(position + done, bytes.length - done);
-      let chunk = this.#chunks.get(index);
-      if (chunk === undefined) {
-        chunk = new Uint8Array(CHUNK_BYTES);
-        this.#chunks.set(index, chunk);
-      }
+      const chunk = this.#chunks.getOrInsertComputed(index, () => new Uint8Array(CHUNK_BYTES));
       chunk.set(bytes.subarray(done, done + count), offset);
       done += count;
     }

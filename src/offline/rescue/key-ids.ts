@@ -1,9 +1,9 @@
 import { randomInt } from 'node:crypto';
+import { NO_BYTES } from '../../base/index.ts';
 import { KeyIndex } from '../../server/mvcc/index.ts';
 
 const FIRST_SLOTS = 1024;
 const CHUNK_BYTES = 256 * 1024;
-const NO_BYTES = new Uint8Array(0);
 const NO_WORDS = new DataView(NO_BYTES.buffer);
 
 /** The fields that `#places` stores for each id. */

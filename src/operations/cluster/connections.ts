@@ -13,8 +13,7 @@ export function withOwnClients(access: ClusterAccess, connect: ClusterAccess['co
 
 /** Clients are reused, because each login costs a password hash and a log entry. */
 async function connectOnce(access: ClusterAccess, changes: Partial<ClientConfig>, connection = 0): Promise<Client> {
-  const clients = opened.get(access) ?? new Map<string, Client>();
-  opened.set(access, clients);
+  const clients = opened.getOrInsert(access, new Map());
   const key = JSON.stringify([changes, connection]);
   const client = clients.get(key) ?? (await access.connect(changes));
   clients.set(key, client);

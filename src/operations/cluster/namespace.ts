@@ -1,5 +1,5 @@
 /** `etcd grpc-proxy --namespace` renames the keys of reads and writes, but not the keys of a snapshot. */
-import { cause, hint } from '../../base/index.ts';
+import { cause, hint, NO_BYTES } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { type CallBounds, type Client, ClientError, failedWith } from '../../client/index.ts';
 import { GrpcError, StatusCode } from '../../protocol/grpc/index.ts';
@@ -7,9 +7,8 @@ import { isTransient, requestFailure } from './failures.ts';
 import type { MetricsDependencies } from './member-metrics.ts';
 import { type Connection, takesReadingTxns } from './quotas.ts';
 
-const EMPTY_KEY = new Uint8Array(0);
 /** A transaction without compares never runs its failure branch, so this request reads and writes nothing. */
-const WITH_EMPTY_KEY = { failure: [{ request_range: { key: EMPTY_KEY } }] };
+const WITH_EMPTY_KEY = { failure: [{ request_range: { key: NO_BYTES } }] };
 /** More than the 1.5 MiB that a proxy sends on by default, and less than the 2 MiB that we send. */
 const OVERSIZED_BYTES = 1_600_000;
 
@@ -29,7 +28,7 @@ export interface ProbeOptions {
  */
 export async function probeNamespace({ client, bounds }: Connection, options?: ProbeOptions): Promise<Namespace> {
   // The proxy does not pass the code of a refusal on, and so that code proves that no proxy is in between.
-  const read = await client.kv.range({ key: EMPTY_KEY }, bounds()).catch(requestFailure);
+  const read = await client.kv.range({ key: NO_BYTES }, bounds()).catch(requestFailure);
   if (read instanceof ClientError && read.code === StatusCode.InvalidArgument && failedWith(read, 'empty-key'))
     return 'absent';
   if (options?.isWriting || (await takesReadingTxns(options?.metrics, { client, bounds }))) {
@@ -55,7 +54,7 @@ async function probeByTransaction({ kv }: Client, bounds: CallBounds): Promise<N
  * proxy with a namespace if its limit and the member's limit have both been raised.
  */
 async function probeBySize({ kv }: Client, bounds: CallBounds): Promise<Namespace> {
-  const request = { key: EMPTY_KEY, range_end: new Uint8Array(OVERSIZED_BYTES) };
+  const request = { key: NO_BYTES, range_end: new Uint8Array(OVERSIZED_BYTES) };
   const answer = await kv.range(request, bounds).catch(requestFailure);
   if (!(answer instanceof ClientError) || failedWith(answer, 'empty-key')) return 'present';
   const isOwnLimit = answer.cause instanceof GrpcError && answer.cause.unprocessed;

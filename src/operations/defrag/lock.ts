@@ -152,8 +152,7 @@ export class DefragLock {
    * the alarm is safe once the lock's TTL has passed, because the other run starts no defragmentation after that.
    */
   async #removeIfStale(client: Client, id: bigint): Promise<void> {
-    const staleAt = this.#staleAt.get(id) ?? Deadline.after(TTL_MS + RENEW_MS);
-    this.#staleAt.set(id, staleAt);
+    const staleAt = this.#staleAt.getOrInsert(id, Deadline.after(TTL_MS + RENEW_MS));
     if (staleAt.hasPassed) await setAlarm(client, AlarmRequest_AlarmAction.DEACTIVATE, id, requestBounds(this.#deps));
   }
 

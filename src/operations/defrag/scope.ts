@@ -1,4 +1,5 @@
 /** Which members can be defragmented from this host, and what to run for the others. */
+import { hostOf, isLoopback } from '../../base/etcd/member-urls.ts';
 import { Deadline, etcdctl, hint } from '../../base/index.ts';
 import type { Member } from '../../protocol/wire/index.ts';
 import {
@@ -56,8 +57,7 @@ export function elsewhereError(scope: Scope, members: readonly Member[]): Operat
   const isBalanced = members.some((member) => scope.balanced?.includes(member));
   const why = isBalanced ? 'can be reached only through a balancer, which picks the member' : ELSEWHERE;
   // An address that several members advertise belongs to a balancer, unless it is a loopback address.
-  const isOwn = (url: string): boolean =>
-    !sharedUrls(scope).includes(url) || (!isBalanced && /\/\/(localhost|127\.[\d.]+|\[::1\]):/.test(url));
+  const isOwn = (url: string): boolean => !sharedUrls(scope).includes(url) || (!isBalanced && isLoopback(hostOf(url)));
   const commands = members.map((member) => {
     const url = member.clientURLs.find(isOwn) ?? 'ITS_CLIENT_URL';
     return hint`on the host of ${memberName(member)}: ${etcdctl`defrag --move-leader --only-endpoints=${url}`}`;

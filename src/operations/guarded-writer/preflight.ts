@@ -2,6 +2,7 @@
  * Finds out before the first write whether all changes can be written. Its probes are transactions whose writes are in
  * the branch that does not run. The server still checks that branch for permissions, size and the quota.
  */
+import { NO_BYTES } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
 import { Compare_CompareTarget, type Init, type TxnRequest } from '../../protocol/wire/index.ts';
 import { type MetricsDependencies, surveyingOnce, takesReadingTxns } from '../cluster/index.ts';
@@ -27,7 +28,6 @@ const TXN_OVERHEAD_BYTES = 10;
 const COMPARE_OVERHEAD_BYTES = 16;
 /** No key has this mod revision. */
 const NEVER = -1n;
-const EMPTY = new Uint8Array(0);
 
 /**
  * Checks that the changes fit under the quota and in a request, and that the user may write them. Changes no key.
@@ -85,7 +85,7 @@ function probePermissions(
   const send = async (batch: readonly GuardedChange[]): Promise<void> => {
     // A deletion needs the same permission for its key as a put.
     const failure = writesOf(batch).map((write) =>
-      requestOf({ ...write, value: isDryRun ? undefined : write.value && EMPTY }),
+      requestOf({ ...write, value: isDryRun ? undefined : write.value && NO_BYTES }),
     );
     await client.kv.txn({ failure }, bounds());
   };
@@ -98,7 +98,7 @@ function sizeProbe(change: GuardedChange, { isDryRun, isAlwaysCompared }: Prefli
   if (isDryRun) {
     // A comparison carries the value, less the bytes of the comparisons that the real request lacks.
     const surplus = (isAlwaysCompared ? 1 : 2) * (key.length + COMPARE_OVERHEAD_BYTES);
-    const padding = { key, target: Compare_CompareTarget.VALUE, value: (value ?? EMPTY).subarray(surplus) };
+    const padding = { key, target: Compare_CompareTarget.VALUE, value: (value ?? NO_BYTES).subarray(surplus) };
     const { compare = [], success = [] } = txnOf([{ ...change, modRevision: NEVER }]);
     const deletions = success.map((op) => (op.request_put ? requestOf({ key, value: undefined }) : op));
     return { compare: [...compare, padding], success: deletions };

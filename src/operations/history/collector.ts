@@ -1,4 +1,4 @@
-import { groupBy, latin1 } from '../../base/index.ts';
+import { groupBy, latin1, NO_BYTES } from '../../base/index.ts';
 import { collectGarbage } from '../../base/process/garbage.ts';
 import { List } from '../../base/list.ts';
 import { memorySpool, type Spool } from '../../base/files/spool.ts';
@@ -10,7 +10,6 @@ export const PUT = 0;
 export const DELETE = 1;
 /** The messages that brought this many events take tens of megabytes, and are garbage once the events are stored. */
 const EVENTS_PER_COLLECTION = 65_536;
-const NO_VALUE = new Uint8Array(0);
 
 export interface HistoryOptions {
   /** Return only the newest events. 0: all. */
@@ -129,7 +128,7 @@ export class Collector {
    */
   add(type: Event['type'], stored: KeyValue, replaced?: KeyValue): void {
     if (this.#matches?.(stored.key) === false) return;
-    const kv = copyOf(this.#keysOnly ? { ...stored, value: NO_VALUE } : stored);
+    const kv = copyOf(this.#keysOnly ? { ...stored, value: NO_BYTES } : stored);
     const previous = this.#latest?.replace(type, kv);
     if (kv.mod_revision < this.#fromRevision) return;
     if (kv.mod_revision !== this.#inRevision[0]?.kv?.mod_revision) this.#endRevision();

@@ -7,7 +7,7 @@
  * 3. the versions from before these revisions explain the size of the database;
  * 4. the revisions have been measured, from the newest backwards, in steps that are small whatever they hold.
  */
-import { allKeys, hexOf, type KeyRange } from '../../base/index.ts';
+import { allKeys, type KeyRange } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
 import { isDenied } from '../cluster/index.ts';
 import { type KeySample, sampleKeys } from './key-sample.ts';
@@ -195,9 +195,9 @@ export class ReadCosts {
     if (!hasAllKeys || usedBytes === undefined || revision < 1n) return undefined;
     const compacted = await this.compacted(range);
     if (!this.#samples.has(revision) && measured.listingsLeft-- < 1) return undefined;
-    const sampling = this.#samples.get(revision) ?? sampleKeys(this.#store, revision, compacted);
-    this.#samples.set(revision, sampling);
-    const sample = await sampling;
+    const sample = await this.#samples.getOrInsertComputed(revision, () =>
+      sampleKeys(this.#store, revision, compacted),
+    );
     if (sample === undefined) return undefined;
     measured.counts.set(revision, sample.keys);
     const unexplained = heapOf({ count: 0, bytes: Math.abs(usedBytes - sample.explainedBytes) });
@@ -216,7 +216,7 @@ export class ReadCosts {
   async #measuredFor(range: KeyRange): Promise<Measured> {
     const ofAll = await (this.#measuredOfAll ??= this.#ifAllReadable());
     if (ofAll !== undefined) return ofAll;
-    const name = `${hexOf(range.key)}-${hexOf(range.range_end)}`;
+    const name = `${range.key.toHex()}-${range.range_end.toHex()}`;
     const measured = this.#measuredOfRanges.get(name) ?? (await this.#startMeasuring(range, false));
     this.#measuredOfRanges.set(name, measured);
     return measured;

@@ -27,9 +27,7 @@ function collector(matches: (key: string) => boolean) {
   const add = (key: Uint8Array, revision: bigint, value: Uint8Array | undefined): void => {
     const name = rawText(key);
     if (!matches(name)) return;
-    const versions = byKey.get(name) ?? [];
-    versions.push({ key: Buffer.from(key), revision, value: value && Buffer.from(value) });
-    byKey.set(name, versions);
+    byKey.getOrInsert(name, []).push({ key: Buffer.from(key), revision, value: value && Buffer.from(value) });
   };
   return { byKey, add };
 }

@@ -1,5 +1,5 @@
 /** Checks and writes the plan of a copy or a move. */
-import { correction, hint, printable } from '../../base/index.ts';
+import { correction, hint, plural, printable } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import {
   type Connection,
@@ -88,7 +88,7 @@ export async function checkCopy(
 
 function existsError({ existing: { count, first } }: CopyPlan): OperationError {
   const what = `${count === 1 ? 'the target' : `${count} targets, such as`} ${printable(first[0] ?? '')}`;
-  return new OperationError('exists', `${what}${count === 1 ? ' exists' : ', exist'}: nothing was changed`, {
+  return new OperationError('exists', `${what}${plural(count, ' exists', ', exist')}: nothing was changed`, {
     details: [hint`--if-exists=skip leaves existing targets as they are, --if-exists=replace replaces them`],
   });
 }

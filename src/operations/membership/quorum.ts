@@ -1,5 +1,5 @@
 import { type Detail, explained, hint, type Message, warning } from '../../base/advice/message.ts';
-import { advice, type Advice, Deadline, etcdctl } from '../../base/index.ts';
+import { advice, type Advice, Deadline, etcdctl, plural } from '../../base/index.ts';
 import { formatId } from '../../base/etcd/member-ids.ts';
 import {
   CORRUPT_TEXT,
@@ -63,7 +63,7 @@ async function quorumWarning(
   const up = staying.length - down.length;
   // A cluster that has no quorum now cannot lose it, and cannot make the change either.
   if (up >= needed || states.length - allDown.length < majorityOf(states.length)) return [];
-  const count = `a quorum then needs ${needed} voting members, and only ${up} ${up === 1 ? 'is' : 'are'} in service`;
+  const count = `a quorum then needs ${needed} voting members, and only ${up} ${plural(up, 'is', 'are')} in service`;
   if (change.kind === 'remove')
     return [`the cluster will lose its quorum with this removal: ${count}`, ...down.map(problemText)];
   const name = memberName({ ID: 0n, name: change.name });

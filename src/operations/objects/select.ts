@@ -93,8 +93,7 @@ async function scan(
     const object = parseRegistryKey(key);
     if (object === undefined) return false;
     root ??= rootOf(key);
-    const isOfKind = isSelected.get(object.kind) ?? hasKind(selection, object);
-    isSelected.set(object.kind, isOfKind);
+    const isOfKind = isSelected.getOrInsertComputed(object.kind, () => hasKind(selection, object));
     return isOfKind && hasPlace(selection, object);
   };
   const parts: KeyValue[][] = [];

@@ -1,4 +1,4 @@
-import { latin1 } from '../../base/index.ts';
+import { latin1, NO_BYTES } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
 import { SpooledList } from '../../base/files/spooled-list.ts';
 import { type CallBounds, failedWith } from '../../client/index.ts';
@@ -45,7 +45,6 @@ interface ApplyOptions {
  * transaction is retried at most this many times.
  */
 const MAX_VANISHED_CONFLICTS = 20;
-const NO_VALUE = new Uint8Array(0);
 
 /** Writes a plan. A failure is part of the result, because what was written before it has to be reported. */
 export async function applyRollback(
@@ -59,7 +58,7 @@ export async function applyRollback(
     return rest;
   };
   const onWritten = (batch: readonly Change[]): void => {
-    for (const change of batch) written.push({ ...change, value: change.value && NO_VALUE, currentValue: undefined });
+    for (const change of batch) written.push({ ...change, value: change.value && NO_BYTES, currentValue: undefined });
     onProgress?.(written.length);
   };
   const obstacles = new Obstacles(plan);

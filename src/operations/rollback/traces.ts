@@ -1,6 +1,6 @@
 /** Traces the changes of each key, starting at the first revision to undo. */
 import { isInRanges } from '../../base/etcd/revision-ranges.ts';
-import { equalBytes, latin1 } from '../../base/index.ts';
+import { equalBytes, latin1, NO_BYTES } from '../../base/index.ts';
 import { collectGarbage } from '../../base/process/garbage.ts';
 import type { Spool } from '../../base/files/spool.ts';
 import { type Packing, SpooledList } from '../../base/files/spooled-list.ts';
@@ -23,8 +23,6 @@ interface Trace {
 
 /** `after-snapshot` marks a change from the cluster's history that is newer than the snapshot being read. */
 const KINDS = ['put', 'deletion', 'after-snapshot'] as const;
-
-const NO_VALUE = new Uint8Array(0);
 
 type Write = Version & { readonly kind: (typeof KINDS)[number] };
 
@@ -72,7 +70,7 @@ export class Traces implements Iterable<Trace> {
       this.hasUndoneDeletion ||= kind === 'deletion';
     }
     // The value of a later write is never restored, so only its revision matters.
-    this.#writes.push({ key, value: isLater ? NO_VALUE : value, lease, create_revision, mod_revision, kind });
+    this.#writes.push({ key, value: isLater ? NO_BYTES : value, lease, create_revision, mod_revision, kind });
   }
 
   *[Symbol.iterator](): Generator<Trace, undefined> {

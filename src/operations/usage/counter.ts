@@ -88,11 +88,7 @@ export class UsageCounter {
 
   #tallyOf(key: string): Tally {
     const name = this.#groupOf(key);
-    const known = this.#groups.get(name);
-    if (known !== undefined) return known;
-    const tally = new Tally();
-    this.#groups.set(name, tally);
-    return tally;
+    return this.#groups.getOrInsertComputed(name, () => new Tally());
   }
 
   /**

@@ -64,8 +64,7 @@ export class WriteCounter {
     const names = this.#namers.map((nameOf) => nameOf(write));
     // No name contains these two characters, because they are not bytes.
     const id = names.map((name) => name ?? '\u0101').join('\u0100');
-    let group = this.#groups.get(id);
-    if (group === undefined) this.#groups.set(id, (group = { names, ...noWrites() }));
+    const group = this.#groups.getOrInsertComputed(id, () => ({ names, ...noWrites() }));
     count(group, write);
     count(this.#total, write);
     if (!write.isDeletion) this.#contents[write.content]++;

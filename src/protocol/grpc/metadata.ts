@@ -41,7 +41,7 @@ export function readMetadata(headers: ReceivedHeaders): Metadata {
 
 function encodeBinary(name: string, value: string | Uint8Array): string {
   if (typeof value === 'string') throw refusal(`metadata ${name} must be bytes, as its name ends in -bin`);
-  return Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString('base64').replace(/=+$/, '');
+  return value.toBase64({ omitPadding: true });
 }
 
 function checkText(name: string, value: string | Uint8Array): string {

@@ -13,10 +13,9 @@ const known = new WeakMap<TLSSocket, readonly Buffer[]>();
 /** Returns the peer's certificates in DER, in the order in which they were sent. Call it after the handshake. */
 export function presentedOn(socket: TLSSocket): readonly Buffer[] {
   // Cache the result, because Node.js removes the certificates from the connection when it returns them.
-  let presented = known.get(socket);
-  presented ??= 'bun' in process.versions ? inSession(socket.getSession()) : linked(socket.getPeerX509Certificate());
-  known.set(socket, presented);
-  return presented;
+  return known.getOrInsertComputed(socket, () =>
+    'bun' in process.versions ? inSession(socket.getSession()) : linked(socket.getPeerX509Certificate()),
+  );
 }
 
 function linked(first: X509Certificate | undefined): Buffer[] {

@@ -38,7 +38,7 @@ function isZero(value: unknown): boolean {
 }
 
 function valueInput(kind: string, value: unknown): JsonInput {
-  if (value instanceof Uint8Array) return Buffer.from(value).toString('base64');
+  if (value instanceof Uint8Array) return value.toBase64();
   if (typeof value === 'bigint') return String(value);
   if (typeof value === 'object' && value !== null) return messageInput(kind, value);
   const names = ENUMS[kind];

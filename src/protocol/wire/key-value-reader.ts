@@ -1,3 +1,4 @@
+import { NO_BYTES } from '../../base/index.ts';
 import type { KeyValue } from './index.ts';
 import { joinHalves } from './int64.ts';
 
@@ -11,15 +12,13 @@ const FIXED64 = 1;
 const LENGTH = 2;
 const FIXED32 = 5;
 
-const EMPTY = new Uint8Array(0);
-
 /**
  * Decodes mvccpb.KeyValue (key 1, create_revision 2, mod_revision 3, version 4, value 5, lease 6) without allocating
  * objects, because a database contains millions. Like Go's decoder, accepts fields in any order, uses the last value of
  * each, and skips unknown fields. Keeps 64-bit numbers as two halves, and converts them to bigint only on access.
  */
 export class KeyValueReader {
-  #bytes: Uint8Array = EMPTY;
+  #bytes: Uint8Array = NO_BYTES;
   /** The last decoded number, as two unsigned halves. */
   #high = 0;
   #low = 0;
@@ -73,7 +72,7 @@ export class KeyValueReader {
       create_revision: this.createRevision,
       mod_revision: this.modRevision,
       version: this.version,
-      value: withValue ? this.value : EMPTY,
+      value: withValue ? this.value : NO_BYTES,
       lease: this.lease,
     };
   }
@@ -202,5 +201,5 @@ function skip(start: number, length: number, end: number): number {
 
 /** `Buffer.subarray` would be slower and would return a Buffer. */
 function view(bytes: Uint8Array, start: number, end: number): Uint8Array {
-  return start === end ? EMPTY : new Uint8Array(bytes.buffer, bytes.byteOffset + start, end - start);
+  return start === end ? NO_BYTES : new Uint8Array(bytes.buffer, bytes.byteOffset + start, end - start);
 }

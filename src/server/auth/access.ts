@@ -1,4 +1,4 @@
-import type { KeyRange } from '../../base/index.ts';
+import { type KeyRange, NO_BYTES } from '../../base/index.ts';
 import { etcdErrors } from '../../protocol/wire/etcd-error.ts';
 import type { PutRequest, RequestOp, TxnRequest } from '../../protocol/wire/index.ts';
 import type { AuthState } from './auth-state.ts';
@@ -9,8 +9,6 @@ import { ROOT_ROLE } from './root.ts';
 export interface LeaseKeys {
   keysOf(id: bigint): readonly Uint8Array[];
 }
-
-const NO_BYTES = new Uint8Array();
 
 /** If a watch request has no key, permissions are checked for this key, which is the smallest possible key. */
 const FIRST_KEY = Uint8Array.of(0);

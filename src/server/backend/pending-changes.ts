@@ -21,12 +21,7 @@ export class PendingChanges {
 
   /** @param value undefined to delete the record */
   add(bucket: BucketName, key: Uint8Array, value: Uint8Array | undefined): void {
-    let changes = this.#byBucket.get(bucket);
-    if (!changes) {
-      changes = [];
-      this.#byBucket.set(bucket, changes);
-    }
-    changes.push({ key, value });
+    this.#byBucket.getOrInsert(bucket, []).push({ key, value });
     this.#count += 1;
   }
 

@@ -1,4 +1,4 @@
-import { compareBytes } from '../../base/index.ts';
+import { compareBytes, NO_BYTES } from '../../base/index.ts';
 import {
   type Compare,
   Compare_CompareResult,
@@ -9,9 +9,15 @@ import { LATEST } from './key-space.ts';
 import type { ReadView } from './read-view.ts';
 import { compareNumbers } from './range-sort.ts';
 
-const EMPTY = new Uint8Array(0);
 /** A comparison uses this record in place of a key that does not exist. */
-const NOTHING: KeyValue = { key: EMPTY, create_revision: 0n, mod_revision: 0n, version: 0n, value: EMPTY, lease: 0n };
+const NOTHING: KeyValue = {
+  key: NO_BYTES,
+  create_revision: 0n,
+  mod_revision: 0n,
+  version: 0n,
+  value: NO_BYTES,
+  lease: 0n,
+};
 
 /**
  * Whether the comparison holds for every key in its range. A missing key, or a range without keys, is compared as if
@@ -50,7 +56,7 @@ function differenceOf(compare: Compare, kv: KeyValue): number {
     case Compare_CompareTarget.MOD:
       return compareNumbers(kv.mod_revision, compare.mod_revision ?? 0n);
     case Compare_CompareTarget.VALUE:
-      return compareBytes(kv.value, compare.value ?? EMPTY);
+      return compareBytes(kv.value, compare.value ?? NO_BYTES);
     case Compare_CompareTarget.LEASE:
       return compareNumbers(kv.lease, compare.lease ?? 0n);
     default:

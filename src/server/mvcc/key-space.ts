@@ -1,3 +1,4 @@
+import { NO_BYTES } from '../../base/index.ts';
 import { KeyValueReader } from '../../storage/schema/index.ts';
 import { RecordLog } from './history/record-log.ts';
 import type { Segment } from './history/segment.ts';
@@ -18,8 +19,6 @@ export interface Put {
   /** The previous lease of the key; 0 if it had none or did not exist. */
   readonly previousLease: bigint;
 }
-
-const EMPTY = new Uint8Array(0);
 
 /**
  * The keys and their records. Every read takes a bound, which is a record id, and sees only the records with lower ids.
@@ -88,7 +87,7 @@ export class KeySpace {
   /** Adds a tombstone for an existing key. Returns the id of the record. */
   tombstone(key: Uint8Array, main: bigint, sub: number): number {
     const previousId = this.index.get(key);
-    const id = this.log.append({ main, sub, isTombstone: true, previousId }, key, EMPTY);
+    const id = this.log.append({ main, sub, isTombstone: true, previousId }, key, NO_BYTES);
     this.#link(key, previousId, id);
     this.#keyCount--;
     return id;

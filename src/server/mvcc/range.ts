@@ -1,3 +1,4 @@
+import { NO_BYTES } from '../../base/index.ts';
 import {
   type KeyValue,
   type RangeRequest,
@@ -11,8 +12,6 @@ import { type ReadView, boundAt } from './read-view.ts';
 import { sortKeyValues } from './range-sort.ts';
 import { headerAt } from './response-header.ts';
 import { StoredRecords } from './stored-range.ts';
-
-const EMPTY = new Uint8Array(0);
 
 /**
  * Executes a range request as etcd 3.7 does. `count` is the number of all keys in the range, regardless of the limit
@@ -30,7 +29,7 @@ export function executeRange(view: ReadView, request: RangeRequest): RangeRespon
   if (more) kvs.length = Number(request.limit);
   // The values were only needed for sorting.
   if (request.keys_only && request.sort_target === RangeRequest_SortTarget.VALUE)
-    for (const kv of kvs) kv.value = EMPTY;
+    for (const kv of kvs) kv.value = NO_BYTES;
   return { header: headerAt(view.revision), kvs, more, count: BigInt(collector.count) };
 }
 

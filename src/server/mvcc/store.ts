@@ -1,5 +1,5 @@
 import type { BucketReader, Capture, Record } from '../backend/index.ts';
-import { secondsSince } from '../../base/index.ts';
+import { NO_BYTES, secondsSince } from '../../base/index.ts';
 import { Metrics } from '../metrics/index.ts';
 import { etcdErrors } from '../../protocol/wire/etcd-error.ts';
 import type {
@@ -115,7 +115,7 @@ export class Store implements ReadView {
   /** Deletes the given keys, if they exist, in one revision. */
   deleteKeys(keys: Iterable<Uint8Array>): void {
     this.#write((batch) => {
-      for (const key of keys) batch.deleteRange(key, NO_END);
+      for (const key of keys) batch.deleteRange(key, NO_BYTES);
     });
   }
 
@@ -230,5 +230,3 @@ export class Store implements ReadView {
     return new Compactions(space, compactions, { journal, clock, logger, metrics, batchLimit, pauseMs });
   }
 }
-
-const NO_END = new Uint8Array(0);

@@ -1,3 +1,4 @@
+import { DAY_MS } from '../../base/day.ts';
 import { type CertificatePair, issueAuthority, type Subject, type Validity } from './authority.ts';
 
 /** The certificates of an etcd cluster, as kubeadm creates them. */
@@ -26,7 +27,6 @@ export interface PkiOptions {
 }
 
 const LOOPBACK = ['localhost', '127.0.0.1', '::1'];
-const DAY_MS = 24 * 60 * 60 * 1000;
 const AUTHORITY_DAYS = 3650;
 const LEAF_DAYS = 365;
 

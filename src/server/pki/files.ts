@@ -72,5 +72,5 @@ export function readPki(files: FileSystem, directory: string, nowMs: number): Et
 }
 
 function holds(pem: string, nowMs: number): boolean {
-  return attempt(() => nowMs < Date.parse(new X509Certificate(pem).validTo)) ?? false;
+  return attempt(() => nowMs < new X509Certificate(pem).validToDate.getTime()) ?? false;
 }

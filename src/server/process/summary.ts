@@ -1,12 +1,11 @@
 import { availableParallelism } from 'node:os';
+import { DEFAULT_QUOTA_BYTES } from '../../base/etcd/default-quota.ts';
 import { formatMs, type LogEvent } from '../../base/index.ts';
 import { SERVER_VERSION } from '../member/index.ts';
 import { readRetention } from './check-settings.ts';
 import { localAddressOf } from './local-address.ts';
 import type { ServerSettings } from './settings.ts';
 import { dataDirPaths } from '../../storage/schema/index.ts';
-
-const DEFAULT_QUOTA_BYTES = 2n * 1024n ** 3n;
 
 /** Returns the settings as log fields. Names and order are etcd's, because tools read them. */
 export function summaryOf(settings: ServerSettings, isInitialized: boolean): LogEvent['fields'] {
@@ -67,7 +66,7 @@ const addresses = (settings: ServerSettings): LogEvent['fields'] => ({
 });
 
 const limits = (settings: ServerSettings): LogEvent['fields'] => ({
-  'quota-backend-bytes': settings.quotaBytes || DEFAULT_QUOTA_BYTES,
+  'quota-backend-bytes': settings.quotaBytes || BigInt(DEFAULT_QUOTA_BYTES),
   'max-request-bytes': settings.maxRequestBytes,
   'max-concurrent-streams': settings.maxConcurrentStreams,
   'pre-vote': settings.preVote,

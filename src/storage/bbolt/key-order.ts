@@ -1,4 +1,3 @@
-import { hexOf } from '../../base/index.ts';
 import { stackText } from './errors.ts';
 import type { Page } from './page.ts';
 import type { Problems } from './problems.ts';
@@ -31,18 +30,18 @@ export interface KeyBounds {
 /** Reports each bound that a key violates, with bbolt's messages. */
 export function reportKey(key: Uint8Array, index: number, bounds: KeyBounds, at: KeyPlace, problems: Problems): void {
   const { atLeast, after, before } = bounds;
-  const what = `key[${index}]=(hex)${hexOf(key)} on ${at.type} page(${at.page}) needs to be`;
+  const what = `key[${index}]=(hex)${key.toHex()} on ${at.type} page(${at.page}) needs to be`;
   const stack = stackText(at.stack);
   if (atLeast && Buffer.compare(atLeast, key) > 0) {
-    problems.add(`the first ${what} >= the key in the ancestor (${hexOf(atLeast)}). Stack: ${stack}`);
+    problems.add(`the first ${what} >= the key in the ancestor (${atLeast.toHex()}). Stack: ${stack}`);
   }
   const order = after ? Buffer.compare(after, key) : -1;
   if (after && order >= 0) {
     const found = order > 0 ? '<' : '=';
-    problems.add(`${what} > (found ${found}) than previous element (hex)${hexOf(after)}. Stack: ${stack}`);
+    problems.add(`${what} > (found ${found}) than previous element (hex)${after.toHex()}. Stack: ${stack}`);
   }
   if (before && Buffer.compare(key, before) >= 0) {
-    problems.add(`${what} < than key of the next element in ancestor (hex)${hexOf(before)}. Pages stack: ${stack}`);
+    problems.add(`${what} < than key of the next element in ancestor (hex)${before.toHex()}. Pages stack: ${stack}`);
   }
 }
 

@@ -1,4 +1,4 @@
-import { hexOf } from '../../base/index.ts';
+import { NO_BYTES } from '../../base/index.ts';
 import { BboltError } from './errors.ts';
 import { bucketValue, INLINE_SHARE } from './bucket-value.ts';
 import { BUCKET_ELEMENT_FLAG } from './format.ts';
@@ -6,8 +6,6 @@ import { LastKey } from './last-key.ts';
 import { PageBuilder } from './page-builder.ts';
 import type { NewPages } from './page-sink.ts';
 import type { SplitRule } from './split.ts';
-
-const NO_VALUE = new Uint8Array(0);
 
 /** Builds the tree of one bucket from elements in ascending order. Writes each page as soon as it is full. */
 export class TreeBuilder {
@@ -26,7 +24,8 @@ export class TreeBuilder {
 
   /** @throws BboltError `order` if the key is not greater than the previous one */
   add(key: Uint8Array, value: Uint8Array, flags: number): void {
-    if (!this.#lastKey.isBefore(key)) throw new BboltError('order', `key ${hexOf(key)} is not after the one before it`);
+    if (!this.#lastKey.isBefore(key))
+      throw new BboltError('order', `key ${key.toHex()} is not after the one before it`);
     this.#lastKey.set(key);
     if (flags === BUCKET_ELEMENT_FLAG) this.#hasBuckets = true;
     this.#addAt(0, key, value, flags);
@@ -45,7 +44,7 @@ export class TreeBuilder {
       for (let count = builder.lastPages; count < builder.count; count = builder.lastPages) this.#flush(level, count);
       const id = this.#write(builder, builder.count);
       if (level === this.#levels.length - 1) return id;
-      this.#level(level + 1).add(builder.firstKey, NO_VALUE, id);
+      this.#level(level + 1).add(builder.firstKey, NO_BYTES, id);
     }
   }
 
@@ -75,7 +74,7 @@ export class TreeBuilder {
   #flush(level: number, count: number): void {
     const builder = this.#level(level);
     const id = this.#write(builder, count);
-    this.#addAt(level + 1, builder.firstKey, NO_VALUE, id);
+    this.#addAt(level + 1, builder.firstKey, NO_BYTES, id);
     builder.drop(count);
   }
 

@@ -1,4 +1,4 @@
-import { compareBytes, equalBytes, partitionPoint } from '../../base/index.ts';
+import { compareBytes, equalBytes, NO_BYTES, partitionPoint } from '../../base/index.ts';
 import { BboltError } from './errors.ts';
 import { bucketValue, INLINE_SHARE } from './bucket-value.ts';
 import { MAX_DEPTH } from './format.ts';
@@ -9,7 +9,6 @@ import type { PageReader } from './page-reader.ts';
 import type { SplitRule } from './split.ts';
 import type { TreeRoot } from './tree-walker.ts';
 
-const NO_VALUE = new Uint8Array(0);
 /** After a deletion, a node is merged with a neighbour if it fills at most a quarter of a page. */
 const MERGE_SHARE = 4;
 
@@ -164,7 +163,7 @@ export class TreeEditor {
     let first = 0;
     const writePage = (count: number): void => {
       const child = pages.take(builder.sizeOf(count), (run, id, overflow) => builder.write(count, run, id, overflow));
-      parts.push({ key: elements[first]?.key ?? NO_VALUE, value: NO_VALUE, flags: 0, child });
+      parts.push({ key: elements[first]?.key ?? NO_BYTES, value: NO_BYTES, flags: 0, child });
       builder.drop(count);
       first += count;
     };

@@ -1,3 +1,4 @@
+import { NO_BYTES } from '../../base/index.ts';
 import {
   type ConfState,
   Entry as EntryCodec,
@@ -42,8 +43,6 @@ export const EMPTY_HARD_STATE: HardState = { term: 0n, vote: 0n, commit: 0n };
 /** The first snapshot record of every log. */
 export const EMPTY_SNAPSHOT: SnapshotMark = { index: 0n, term: 0n };
 
-const NO_DATA = new Uint8Array(0);
-
 export const isEmptyHardState = (state: HardState): boolean =>
   state.term === 0n && state.vote === 0n && state.commit === 0n;
 
@@ -66,7 +65,7 @@ export function decodeMemberIds(bytes: Uint8Array, directory: string): MemberIds
 }
 
 export function decodeEntry(bytes: Uint8Array, position: WalPosition): Entry {
-  const { type, term = 0n, index = 0n, data = NO_DATA } = decode('entry', EntryCodec, bytes, position);
+  const { type, term = 0n, index = 0n, data = NO_BYTES } = decode('entry', EntryCodec, bytes, position);
   return { type: type ?? EntryType.NORMAL, term, index, data };
 }
 

@@ -1,14 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import {
-  compareBytes,
-  concatBytes,
-  encodeUint64,
-  equalBytes,
-  hexEscape,
-  hexOf,
-  prefixEnd,
-} from '../../../src/base/index.ts';
+import { compareBytes, concatBytes, encodeUint64, equalBytes, hexEscape, prefixEnd } from '../../../src/base/index.ts';
 import { fromHex } from './testdata.ts';
 
 const bytes = fc.uint8Array({ maxLength: 6 });
@@ -25,13 +17,13 @@ describe('prefixEnd', () => {
     ['', '00'],
   ])('prefixEnd of the hex bytes %s is %s', (prefix, end) => {
     const before = fromHex(prefix);
-    expect(hexOf(prefixEnd(before))).toBe(end);
-    expect(hexOf(before)).toBe(prefix);
+    expect(prefixEnd(before).toHex()).toBe(end);
+    expect(before.toHex()).toBe(prefix);
   });
 
   it('prefixEnd does not modify a Buffer that is passed to it', () => {
     const prefix = Buffer.from('foo');
-    expect(hexOf(prefixEnd(prefix))).toBe('666f70');
+    expect(prefixEnd(prefix).toHex()).toBe('666f70');
     expect(prefix.toString()).toBe('foo');
   });
 
@@ -71,7 +63,7 @@ describe('concatBytes', () => {
     const part = fromHex('0102');
     const whole = concatBytes([part, fromHex(''), fromHex('03')]);
     part[0] = 9;
-    expect(hexOf(whole)).toBe('010203');
+    expect(whole.toHex()).toBe('010203');
     expect(concatBytes([])).toHaveLength(0);
   });
 });
@@ -82,7 +74,9 @@ describe('encodeUint64', () => {
     [0x0102_0304_0506_0708n, '0102030405060708'],
     [2n ** 64n - 1n, 'ffffffffffffffff'],
     [-2n, 'fffffffffffffffe'],
-  ])('encodeUint64 encodes %d as eight big-endian bytes', (value, hex) => expect(hexOf(encodeUint64(value))).toBe(hex));
+  ])('encodeUint64 encodes %d as eight big-endian bytes', (value, hex) =>
+    expect(encodeUint64(value).toHex()).toBe(hex),
+  );
 });
 
 describe('hex', () => {
@@ -90,8 +84,8 @@ describe('hex', () => {
     ['', '', ''],
     ['666f6f', '666f6f', '\\x66\\x6f\\x6f'],
     ['000aff', '000aff', '\\x00\\x0a\\xff'],
-  ])('hexOf and hexEscape format the bytes %j', (input, plain, escaped) => {
-    expect(hexOf(fromHex(input))).toBe(plain);
+  ])('hexEscape formats the bytes %j', (input, plain, escaped) => {
+    expect(fromHex(input).toHex()).toBe(plain);
     expect(hexEscape(fromHex(input))).toBe(escaped);
   });
 });

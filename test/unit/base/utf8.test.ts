@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { hexOf, utf8Decode, utf8DecodeStrict, utf8Encode } from '../../../src/base/index.ts';
+import { utf8Decode, utf8DecodeStrict, utf8Encode } from '../../../src/base/index.ts';
 import { runeAt } from '../../../src/base/utf8.ts';
 import { fromHex } from './testdata.ts';
 
@@ -45,7 +45,7 @@ describe('utf8DecodeStrict', () => {
 
 describe('utf8Encode', () => {
   it('utf8Encode replaces a lone surrogate with U+FFFD', () => {
-    expect(hexOf(utf8Encode('a\ud800b'))).toBe('61efbfbd62');
+    expect(utf8Encode('a\ud800b').toHex()).toBe('61efbfbd62');
   });
 });
 

@@ -228,9 +228,7 @@ function omissionLines({ omitted }: Manifests<Kept>): string[] {
   const groups = new Map<string, string[]>();
   for (const { kind, name, reason } of omitted) {
     const title = `${kind} (${reason})`;
-    const names = groups.get(title) ?? [];
-    names.push(printable(name));
-    groups.set(title, names);
+    groups.getOrInsert(title, []).push(printable(name));
   }
   return [...groups].map(([title, names]) => {
     const more = names.length > MAX_LISTED_NAMES ? ', ...' : '';

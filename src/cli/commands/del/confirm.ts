@@ -1,4 +1,4 @@
-import { equalBytes, type KeyRange, prefixRange, quote } from '../../../base/index.ts';
+import { counted, equalBytes, type KeyRange, prefixRange, quote } from '../../../base/index.ts';
 import { failedWith } from '../../../client/index.ts';
 import { confirm } from '../../io/confirm.ts';
 import type { Context } from '../../program/context.ts';
@@ -15,7 +15,7 @@ export async function confirmRange(context: Context, { key, range_end }: KeyRang
   const count = await countKeys(context, { key, range_end });
   if (count === 0n) return;
   const number = count === undefined ? 'all' : String(count);
-  const keys = count === 1n ? '1 key' : `${number} keys`;
+  const keys = count === undefined ? 'all keys' : counted(count, 'key');
   const where = settings.context?.name ?? hostsOf(settings.client.endpoints);
   const isWhole = equalBytes(key, zeroByte) && equalBytes(range_end, zeroByte);
   const text = `This deletes ${keys} ${isWhole ? 'of the whole store' : placeOf(key, range_end)} on ${where}.`;

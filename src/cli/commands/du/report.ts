@@ -94,7 +94,7 @@ export function groupsReport(rows: readonly GroupRow[]): Report {
 export function nameField(of: string, { name }: UsageRow): Field {
   if (name === undefined) return [of, null];
   const text = utf8DecodeStrict(name);
-  return text === undefined ? [`${of}64`, Buffer.from(name).toString('base64')] : [of, text];
+  return text === undefined ? [`${of}64`, name.toBase64()] : [of, text];
 }
 
 /** Returns the name of a row as one line of text. Only a total has an empty name. */

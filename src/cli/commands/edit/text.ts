@@ -1,5 +1,5 @@
 /** Decisions about a value as the text of a file. */
-import { rawText, utf8DecodeStrict } from '../../../base/index.ts';
+import { rawText, utf8DecodeStrict, withoutByteOrderMark } from '../../../base/index.ts';
 import { parseJson } from '../../../base/parse-json.ts';
 
 /** Control characters that text files do not have. Tabs, line breaks, form feeds and escapes occur in text. */
@@ -11,7 +11,7 @@ export function isText(value: Uint8Array): boolean {
   return text !== undefined && !BINARY.test(text);
 }
 
-const withoutBom = (value: Uint8Array): string => rawText(value).replace(/^\ufeff/, '');
+const withoutBom = (value: Uint8Array): string => withoutByteOrderMark(rawText(value));
 
 /** Returns why a value is not valid JSON, or undefined if it is valid. */
 export function jsonProblem(value: Uint8Array): string | undefined {

@@ -1,3 +1,4 @@
+import { NO_BYTES } from '../../../base/index.ts';
 import { type Condition, requireCondition, writeIf } from '../../../operations/key-edits/index.ts';
 import type { Init, KeyValue, PutRequest, PutResponse } from '../../../protocol/wire/index.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
@@ -16,12 +17,10 @@ interface Options {
   readonly dryRun: boolean;
 }
 
-const EMPTY = new Uint8Array(0);
-
 /** Runs a put that has to read its key first: a put with a condition, or a dry run. */
 export async function putAfterReading(context: Context, request: Init<PutRequest>, options: Options): Promise<void> {
   const { condition = {}, keepsLease, ttlSeconds } = options;
-  const { key = EMPTY, value = EMPTY, lease = 0n } = request;
+  const { key = NO_BYTES, value = NO_BYTES, lease = 0n } = request;
   const access = clusterAccess(context);
   const responseOf = ({ header, kv }: Awaited<ReturnType<typeof writeIf>>): PutResponse => ({
     header,

@@ -1,5 +1,13 @@
 import { scanWord, trimSpace } from '../../../base/go/space.ts';
-import { etcdctl, explained, hint, inputLimits, messageOf, warning } from '../../../base/index.ts';
+import {
+  etcdctl,
+  explained,
+  hint,
+  inputLimits,
+  messageOf,
+  warning,
+  withoutByteOrderMark,
+} from '../../../base/index.ts';
 import { badArgs } from '../../errors/errors.ts';
 import type { Run } from '../../io/run.ts';
 import { askPassword } from '../../io/password.ts';
@@ -44,7 +52,7 @@ async function readPasswordWord(run: Run, name: string): Promise<string> {
       hint`for a user with only a certificate, give --no-password to user add`,
     ]);
   }
-  const line = input.replace(/^\ufeff|\r?\n?$/g, '');
+  const line = withoutByteOrderMark(input).replace(/\r?\n?$/, '');
   const word = scanWord(line);
   if (word === '') run.reporter.report(warning`the password read from stdin is empty`);
   else if (word !== line) {

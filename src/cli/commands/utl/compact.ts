@@ -1,3 +1,4 @@
+import { DEFAULT_QUOTA_BYTES } from '../../../base/etcd/default-quota.ts';
 import { lockFile } from '../../../base/files/file-lock.ts';
 import { formatSize, parseSize, printable, warning } from '../../../base/index.ts';
 import { compact, type Compacted } from '../../../offline/rescue/index.ts';
@@ -29,7 +30,7 @@ function quotaOf(text: string): number | undefined {
   if (/^-\d+$/.test(text)) return Number.POSITIVE_INFINITY;
   const bytes = parseSize(text);
   if (bytes === undefined) throw badArgs(`invalid --quota-backend-bytes ${printable(text)}: want a size, such as 2GiB`);
-  return Number(bytes) || 2 * 1024 ** 3;
+  return Number(bytes) || DEFAULT_QUOTA_BYTES;
 }
 
 function report(result: Compacted): Report {

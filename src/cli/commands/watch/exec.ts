@@ -1,5 +1,5 @@
 /** Runs the command after `--`: for each event, or with --debounce for each burst of events. */
-import { explained, quote, systemClock, warning } from '../../../base/index.ts';
+import { explained, NO_BYTES, quote, systemClock, warning } from '../../../base/index.ts';
 import type { Event } from '../../../protocol/wire/index.ts';
 import { SilentExit } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
@@ -10,7 +10,6 @@ import type { Context } from '../../program/context.ts';
 const MAX_DELAYS = 4;
 
 const typeNames = ['PUT', 'DELETE'] as const;
-const nothing = new Uint8Array();
 
 /** Lets --timeout end the command that is running, and keeps further commands from starting. */
 export class Runs {
@@ -54,8 +53,8 @@ export async function runCommand(
     ...hiddenVariables(context.matchedRelease),
     ETCD_WATCH_REVISION: String(revision),
     ETCD_WATCH_EVENT_TYPE: quote(typeNames[type]),
-    ETCD_WATCH_KEY: quote(kv?.key ?? nothing),
-    ETCD_WATCH_VALUE: quote(kv?.value ?? nothing),
+    ETCD_WATCH_KEY: quote(kv?.key ?? NO_BYTES),
+    ETCD_WATCH_VALUE: quote(kv?.value ?? NO_BYTES),
   };
   let exit = await context.io.runChild(exec, { env, signal: stop });
   // The command for a burst has to read the keys anyway. Failing would stop every restart of --initial at the same key.

@@ -60,8 +60,7 @@ const spaces = new WeakMap<Context, BacklogSpace>();
 /** Keeps receiving while a command runs. Without a command, the printed events wait in the queue of stdout instead. */
 export function withBacklog(context: Context, batches: Batches, exec: readonly string[]): Batches {
   if (exec.length === 0) return batches;
-  const space = spaces.get(context) ?? new BacklogSpace(temporarySpace(context.io));
-  spaces.set(context, space);
+  const space = spaces.getOrInsertComputed(context, () => new BacklogSpace(temporarySpace(context.io)));
   return receiveAhead(batches, space, (text) => context.report(warning`${text}`));
 }
 

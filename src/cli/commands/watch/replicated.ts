@@ -1,6 +1,6 @@
 /** The batches of --initial and --until, which come from a replica, so that they go on when the history is gone. */
 import { crc32 } from 'node:zlib';
-import { Deadline, type KeyRange, warning } from '../../../base/index.ts';
+import { Deadline, type KeyRange, NO_BYTES, warning } from '../../../base/index.ts';
 import { untilAnswered } from '../../../client/concurrency/index.ts';
 import { type Client, ClientError, pause, type WatchSpec, type WatchUpdate } from '../../../client/index.ts';
 import { isCompacted, isFutureRevision, readPages } from '../../../client/pages/pages.ts';
@@ -21,7 +21,6 @@ import type { OwnFlags } from './own-flags.ts';
 const ROUND_PAUSE_MS = 100;
 /** A restore between two pages fails a read in several ways. An error that comes this often in a row has another cause. */
 const MAX_FAILED_READS = 3;
-const NO_BYTES = new Uint8Array();
 
 const fingerprint = ({ mod_revision, create_revision, value }: KeyValue): string =>
   [mod_revision, create_revision, crc32(value)].join();

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { JsonObject } from '../../../base/parse-json.ts';
-import { equalBytes, formatJson, printable } from '../../../base/index.ts';
+import { equalBytes, formatJson, plural, printable } from '../../../base/index.ts';
 import {
   type DecodedValue,
   type Decoder,
@@ -95,7 +95,7 @@ function changedBookkeeping(before: JsonObject, after: JsonObject): string | und
   const changed = [...entriesNotIn(current, old), ...entriesNotIn(old, current)];
   const names = [...new Set(changed.map((entry) => textAt(entry, 'manager')))].filter((name) => name !== '');
   if (names.length === 0) return 'managedFields changed';
-  return `managedFields changed, in the ${names.length === 1 ? 'entry' : 'entries'} of ${names.map(printable).join(', ')}`;
+  return `managedFields changed, in the ${plural(names.length, 'entry', 'entries')} of ${names.map(printable).join(', ')}`;
 }
 
 const managedFieldsOf = (object: JsonObject): readonly JsonObject[] => objectsAt(object, 'metadata', 'managedFields');

@@ -63,8 +63,8 @@ function nameText(name: string): string {
 /** @param indent the indentation of the line on which the value begins */
 function scalar(value: JsonInput, indent: string): string {
   if (typeof value === 'string') return stringText(value, indent);
-  if (value instanceof YamlBinary) return `!!binary ${Buffer.from(value).toString('base64')}`;
-  if (value instanceof Uint8Array) return stringText(Buffer.from(value).toString('base64'), indent);
+  if (value instanceof YamlBinary) return `!!binary ${value.toBase64()}`;
+  if (value instanceof Uint8Array) return stringText(value.toBase64(), indent);
   if (typeof value === 'object' && value !== null) return isList(value) ? '[]' : '{}';
   return String(value);
 }

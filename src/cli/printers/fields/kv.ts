@@ -1,3 +1,4 @@
+import { NO_BYTES } from '../../../base/index.ts';
 import type {
   DeleteRangeResponse,
   KeyValue,
@@ -33,8 +34,14 @@ export function kvPrinter(options: PrinterOptions): Pick<Printer, Methods> {
   };
 }
 
-const empty = new Uint8Array(0);
-const noKv: KeyValue = { key: empty, create_revision: 0n, mod_revision: 0n, version: 0n, value: empty, lease: 0n };
+const noKv: KeyValue = {
+  key: NO_BYTES,
+  create_revision: 0n,
+  mod_revision: 0n,
+  version: 0n,
+  value: NO_BYTES,
+  lease: 0n,
+};
 
 export function writeKv(page: Page, prefix: '' | 'Prev', kv: KeyValue): void {
   page.quoted(`${prefix}Key`, kv.key);

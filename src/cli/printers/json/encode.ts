@@ -1,4 +1,4 @@
-import { asBuffer, quoteJson } from '../../../base/index.ts';
+import { quoteJson } from '../../../base/index.ts';
 import { isSequence, type Sequence } from '../sequence.ts';
 import { isZero, type Shape, Struct } from '../shapes/index.ts';
 import type { Sink } from '../sink.ts';
@@ -21,7 +21,7 @@ function writeWith(sink: TextSink, before: string, shape: Shape | undefined): vo
   if (typeof shape === 'bigint') sink.text(`${before}${shape}`);
   else if (typeof shape === 'string') sink.text(before + quoteJson(shape));
   else if (typeof shape !== 'object' || shape === null) sink.text(before + String(shape ?? null));
-  else if (shape instanceof Uint8Array) sink.text(`${before}"${asBuffer(shape).toString('base64')}"`);
+  else if (shape instanceof Uint8Array) sink.text(`${before}"${shape.toBase64()}"`);
   else writeInner(sink, before, shape);
 }
 

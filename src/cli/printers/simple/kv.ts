@@ -1,4 +1,4 @@
-import { hexEscape } from '../../../base/index.ts';
+import { hexEscape, NO_BYTES } from '../../../base/index.ts';
 import type {
   DeleteRangeResponse,
   KeyValue,
@@ -36,10 +36,8 @@ export function kvPrinter(options: PrinterOptions): Pick<Printer, Methods> {
   };
 }
 
-const empty = new Uint8Array(0);
-
 function writeKv(sink: Sink, kv: KeyValue | undefined, hex: boolean, valueOnly = false): void {
-  const { key, value } = kv ?? { key: empty, value: empty };
+  const { key, value } = kv ?? { key: NO_BYTES, value: NO_BYTES };
   if (hex) {
     sink.text(valueOnly ? `${hexEscape(value)}\n` : `${hexEscape(key)}\n${hexEscape(value)}\n`);
     return;

@@ -28,12 +28,10 @@ export async function loadTarget(release: KubernetesRelease | undefined): Promis
   const visited = new Map<MessageType, Field[]>();
 
   /** Most fields are scalars that the target has. */
-  function fieldsToVisit(type: MessageType): Field[] {
-    const fields =
-      visited.get(type) ?? [...type.values()].filter((each) => typeof each.type !== 'string' || !includesTarget(each));
-    visited.set(type, fields);
-    return fields;
-  }
+  const fieldsToVisit = (type: MessageType): Field[] =>
+    visited.getOrInsertComputed(type, () =>
+      [...type.values()].filter((each) => typeof each.type !== 'string' || !includesTarget(each)),
+    );
 
   function removeFrom(object: JsonObject, type: MessageType): string[] {
     const paths: string[] = [];

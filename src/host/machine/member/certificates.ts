@@ -97,7 +97,7 @@ export function clientPair(
       const isForeign = leaf !== undefined && authorities.length > 0 && !isSignedBy(chain, authorities);
       if (leaf !== undefined && !allows(leaf, 'clientAuth')) continue;
       if (isForeign) foreign ??= pair;
-      else if (leaf !== undefined && new Date(leaf.validTo) > new Date()) return pair;
+      else if (leaf !== undefined && leaf.validToDate > new Date()) return pair;
       else expiredOrUnreadable ??= pair;
     } catch (error) {
       if (!(error instanceof FileError)) throw error;

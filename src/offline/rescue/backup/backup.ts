@@ -12,6 +12,7 @@ import {
   type FileSystem,
   hint,
   makeDirectoriesDurably,
+  NO_BYTES,
   quote,
   sleep,
   workError,
@@ -71,7 +72,6 @@ interface History {
 const READ_ATTEMPTS = 5;
 const READ_PAUSE_MS = 50;
 const ENTRIES_PER_WRITE = 4096;
-const NO_DATA = new Uint8Array(0);
 
 /** Only the cluster knows whether those entries were committed, so the copy must not apply them. */
 const LACKS_TAIL =
@@ -136,7 +136,7 @@ function readHistory({ files, source, withV3 }: BackupOptions): History {
   const { start, snapshot } = findMemberLogStart(files, source, storedClusterVersion(files, source));
   // An unwanted entry is emptied instead of removed, because the database refers to the log by index.
   const { entries, hardState } = readEntries(files, source.walDir, start, (entry): Entry => {
-    return { ...entry, type: EntryType.NORMAL, data: isKept(entry, withV3) ? new Uint8Array(entry.data) : NO_DATA };
+    return { ...entry, type: EntryType.NORMAL, data: isKept(entry, withV3) ? new Uint8Array(entry.data) : NO_BYTES };
   });
   const member = soleMember(newId());
   return {

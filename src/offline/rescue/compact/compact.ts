@@ -1,4 +1,5 @@
 import { dirname } from 'node:path';
+import { DEFAULT_QUOTA_BYTES } from '../../../base/etcd/default-quota.ts';
 import { NOT_LOCKED } from '../../../base/files/file-lock.ts';
 import { discardTree, FileError, formatSize, hint } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
@@ -40,7 +41,6 @@ export interface Compacted extends PlanCounts {
   readonly warnings: readonly string[];
 }
 
-const DEFAULT_QUOTA_BYTES = 2 * 1024 ** 3;
 /** etcd adds a few pages to its database when it starts. The quota check allows this many bytes for them. */
 const STARTUP_BYTES = 32 * 1024;
 /**

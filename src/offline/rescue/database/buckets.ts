@@ -29,8 +29,7 @@ export class Buckets {
   }
 
   put(bucket: BucketName, key: Key, value: Uint8Array): void {
-    const records = this.#buckets.get(bucket) ?? new Map<string, Uint8Array>();
-    this.#buckets.set(bucket, records.set(textOf(key), Buffer.from(value)));
+    this.#buckets.getOrInsert(bucket, new Map()).set(textOf(key), Buffer.from(value));
   }
 
   delete(bucket: BucketName, key: Key): void {

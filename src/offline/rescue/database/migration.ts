@@ -2,7 +2,6 @@
  * Recognizes the records that `etcdctl migrate` of etcd 3.3 has copied from the v2 store. Each has the key's last v2
  * index as its revision, so the history has gaps although nothing was compacted or lost.
  */
-import { hexOf } from '../../../base/index.ts';
 import { Flag, type Records, type Row } from '../records.ts';
 
 const SLASH = 0x2f;
@@ -22,7 +21,7 @@ export function findMigratedRevision(
   v2Keys: readonly Uint8Array[],
 ): bigint {
   if (history[0] === undefined || records.main(history[0]) < FIRST_KEY_INDEX) return 0n;
-  const originals = new Set(v2Keys.map((key) => hexOf(key)));
+  const originals = new Set(v2Keys.map((key) => key.toHex()));
   let migrated = 0n;
   for (const row of history) {
     if (records.is(row, Flag.TOMBSTONE | Flag.LEASED) || records.sub(row) > 0) break;
@@ -34,7 +33,7 @@ export function findMigratedRevision(
     const followsGap = records.is(row, Flag.ADJACENT) && !records.follows(row, row - 1) && compactRevision === 0n;
     // The log does not show the name that a POST gives to a key, so `v2Keys` has the key's directory instead.
     const names = [key, key.subarray(0, key.lastIndexOf(SLASH) + 1)];
-    if (wasUpdated || followsGap || names.some((name) => originals.has(hexOf(name)))) migrated = modRevision;
+    if (wasUpdated || followsGap || names.some((name) => originals.has(name.toHex()))) migrated = modRevision;
   }
   return migrated;
 }

@@ -83,10 +83,9 @@ export function findCountedPuts(traces: Traces, anchors: readonly Anchor[], revi
   for (const [id, { puts = [] }] of traces.byKey) {
     for (const position of puts) {
       const number = countBefore(anchors, position);
-      const section = sections.get(number) ?? { entries: new Set(), keys: new Map() };
+      const section = sections.getOrInsertComputed(number, () => ({ entries: new Set(), keys: new Map() }));
       section.entries.add(position);
       section.keys.set(id, position);
-      sections.set(number, section);
     }
   }
   const found = new Map<number, Position>();

@@ -353,7 +353,7 @@ class Simulation {
     const before = this.#stateOf(id);
     const old = before === ABSENT ? undefined : before;
     const lease = put.ignore_lease ? (old?.lease ?? 0n) : put.lease;
-    if (lease !== 0n) this.#leased.set(lease, (this.#leased.get(lease) ?? new Set<number>()).add(id));
+    if (lease !== 0n) this.#leased.getOrInsertComputed(lease, () => new Set()).add(id);
     const version = (simulated?.live?.version ?? old?.version ?? 0n) + 1n;
     const state = {
       lease,

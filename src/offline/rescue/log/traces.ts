@@ -184,15 +184,16 @@ export class Traces {
   }
 
   #trace(id: number): Trace {
-    let trace = this.byKey.get(id);
-    if (trace) return trace;
-    trace = { row: this.#row(id), isRefuted: false, mayKeepValue: false, replacedAt: 0n };
-    this.byKey.set(id, trace);
-    return trace;
+    return this.byKey.getOrInsertComputed(id, () => ({
+      row: this.#row(id),
+      isRefuted: false,
+      mayKeepValue: false,
+      replacedAt: 0n,
+    }));
   }
 
   #attach(lease: bigint, id: number): void {
-    this.#leased.set(lease, (this.#leased.get(lease) ?? new Map<number, bigint>()).set(id, this.position.index));
+    this.#leased.getOrInsertComputed(lease, () => new Map()).set(id, this.position.index);
   }
 
   #refute(trace: Trace): void {

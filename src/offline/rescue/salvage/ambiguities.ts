@@ -101,9 +101,7 @@ export class Ambiguities {
   }
 
   #keepRefused(lacked: bigint | 'access', entry: LogEntry): void {
-    const entries = this.#refused.get(lacked) ?? [];
-    entries.push(entry);
-    this.#refused.set(lacked, entries);
+    this.#refused.getOrInsert(lacked, []).push(entry);
   }
 
   #checkAuthChange(entry: LogEntry, authRevision: bigint): void {
@@ -128,8 +126,7 @@ export class Ambiguities {
   #note(entry: LogEntry, reason: string | undefined): void {
     if (reason === undefined) return;
     const message = `entry ${entry.index} (${entry.kind}) ${reason}`;
-    const doubt = this.doubts.get(reason) ?? { kind: 'entries', message, keys: [], confirmedAt: 0n };
-    this.doubts.set(reason, doubt);
+    const doubt = this.doubts.getOrInsert(reason, { kind: 'entries', message, keys: [], confirmedAt: 0n });
     pushAll(doubt.keys, keysOf(entry));
     // Each member hashes a password with its own salt, so another database cannot confirm the hash.
     const setsPassword = entry.kind === 'auth_user_change_password' || reason === EMPTY_PASSWORD;

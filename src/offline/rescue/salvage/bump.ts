@@ -2,7 +2,6 @@
  * `snapshot restore --bump-revision` raises the revision only in the database. The log has no entry for this bump, but
  * the later transactions in the log compare against the raised revisions.
  */
-import { hexOf } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { encodeRevisionKey, META } from '../../../storage/schema/index.ts';
 import type { Remains } from '../database/remains.ts';
@@ -57,7 +56,7 @@ export function* bumpDoubt({ work, log }: Job, snapshotRevision: bigint): Steps<
       ({ mod_revision: modified = 0n, create_revision: created = 0n }) =>
         modified > snapshotRevision || created > snapshotRevision,
     );
-    for (const key of isAffected ? keysOf(entry) : []) keys.set(hexOf(key), key);
+    for (const key of isAffected ? keysOf(entry) : []) keys.set(key.toHex(), key);
   }
   const message =
     'if the cluster was restored with --bump-revision or --as, revisions are too low and transactions that compare them may have the wrong outcome: restore the backup in the same way, and give its member/snap/db as --base=FILE';

@@ -1,4 +1,4 @@
-import { encodeUint64, hexOf, maxInt64, printable } from '../../../base/index.ts';
+import { encodeUint64, maxInt64, printable } from '../../../base/index.ts';
 import type { Remains } from '../database/remains.ts';
 import { bucketsWithUnknownFields, firstUnknownEntry, unknownKeysText, unknownRecords } from '../later-release.ts';
 import { changesData, keysOf } from '../log/requests.ts';
@@ -128,7 +128,7 @@ export function* endDoubts(
   for (const entry of log.entries(index + 1n)) {
     if (work.step()) yield;
     hasChanges ||= changesData(entry);
-    for (const key of keysOf(entry)) keys.set(hexOf(key), key);
+    for (const key of keysOf(entry)) keys.set(key.toHex(), key);
   }
   if (hasGap || hasChanges) {
     const reason =

@@ -1,5 +1,5 @@
 import type { Record } from '../../../server/backend/index.ts';
-import { assert, hexOf } from '../../../base/index.ts';
+import { assert, NO_BYTES } from '../../../base/index.ts';
 import {
   encodeRevisionKey,
   KeyValueReader,
@@ -13,7 +13,6 @@ import { Flag, type Row } from '../records.ts';
 import type { Steps, Workspace } from '../workspace.ts';
 import type { Spool } from './output.ts';
 
-const EMPTY = new Uint8Array(0);
 /** Which parts of a key's record the replayed entries need. */
 const Need = { METADATA: 1, VALUE: 2 } as const;
 
@@ -48,12 +47,12 @@ export class PartialStore {
     const ranges = new Map<string, readonly [Uint8Array, Uint8Array, number]>();
     const add = (key: Uint8Array, end: Uint8Array, need: number): void => {
       if (end.length === 0) this.#need(records.idOf(key), need);
-      else ranges.set(`${hexOf(key)} ${hexOf(end)} ${need}`, [Buffer.from(key), Buffer.from(end), need]);
+      else ranges.set(`${key.toHex()} ${end.toHex()} ${need}`, [Buffer.from(key), Buffer.from(end), need]);
     };
     for (const entry of entries) {
       if (this.#work.step()) yield;
       const { puts, deletes, compares } = operationsOf(entry);
-      for (const { key, ignore_value } of puts) add(key, EMPTY, ignore_value ? Need.VALUE : Need.METADATA);
+      for (const { key, ignore_value } of puts) add(key, NO_BYTES, ignore_value ? Need.VALUE : Need.METADATA);
       for (const { key, range_end } of deletes) add(key, range_end, Need.METADATA);
       for (const { key, range_end, target } of compares)
         add(key, range_end, target === Compare_CompareTarget.VALUE ? Need.VALUE : Need.METADATA);
@@ -72,11 +71,11 @@ export class PartialStore {
       last = records.main(row);
       yield [
         encodeRevisionKey(last, records.sub(row), false),
-        encode(record, need === Need.VALUE ? record.value : EMPTY),
+        encode(record, need === Need.VALUE ? record.value : NO_BYTES),
       ];
     }
     // A record without a key sets the revision of the store.
-    if (revision > last) yield [encodeRevisionKey(revision, 0, false), EMPTY];
+    if (revision > last) yield [encodeRevisionKey(revision, 0, false), NO_BYTES];
   }
 
   /**

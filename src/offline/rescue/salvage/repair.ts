@@ -239,9 +239,7 @@ class Repair {
       if (unproven.has(id) && isCorrection(kind)) kind = 'unproven';
       if (row !== undefined && this.#placeholders.has(row))
         kind = this.#placeholders.get(row) === undefined ? 'lacking' : 'uncertain';
-      const listed = keys.get(kind) ?? [];
-      listed.push(Buffer.from(records.keyOf(id)));
-      keys.set(kind, listed);
+      keys.getOrInsert(kind, []).push(Buffer.from(records.keyOf(id)));
     }
     const doubts: Doubt[] = Object.entries(MESSAGES).flatMap(([kind, message]) =>
       doubtAbout(keys.get(kind)?.sort(compareBytes) ?? [], 'value', message),

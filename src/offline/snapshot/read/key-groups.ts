@@ -48,9 +48,7 @@ export async function groupKeysBy(
   for await (const key of keys) {
     const name = nameOf(key.key);
     if (name === undefined) continue;
-    const group = groups.get(name) ?? new Group(Buffer.from(name, 'latin1'));
-    groups.set(name, group);
-    group.add(key);
+    groups.getOrInsertComputed(name, () => new Group(Buffer.from(name, 'latin1'))).add(key);
   }
   return [...groups.values()].toSorted((a, b) => Buffer.compare(a.name, b.name));
 }

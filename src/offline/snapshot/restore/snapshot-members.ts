@@ -81,7 +81,7 @@ function splitChange(change: string): readonly [name: string, url: string] {
 /** Returns the URLs of each name. A name whose URLs are all empty gets an empty list. */
 function groupByName(pairs: readonly (readonly [string, string])[]): Map<string, string[]> {
   const groups = new Map<string, string[]>();
-  for (const [name, url] of pairs) groups.set(name, [...(groups.get(name) ?? []), ...(url === '' ? [] : [url])]);
+  for (const [name, url] of pairs) groups.getOrInsert(name, []).push(...(url === '' ? [] : [url]));
   return groups;
 }
 
@@ -102,6 +102,6 @@ function unknownMember(name: string, voters: PeerUrlMap, learners: readonly stri
  * snapshots or member lists get different cluster ids, so their members reject each other.
  */
 export function restoreToken(contentHash: Uint8Array, voters: PeerUrlMap, bumpRevision: bigint): string {
-  const parts = [Buffer.from(contentHash).toString('hex'), formatPeerUrlMap(voters), bumpRevision];
+  const parts = [contentHash.toHex(), formatPeerUrlMap(voters), bumpRevision];
   return createHash('sha256').update(formatJson(parts)).digest('hex');
 }

@@ -1,8 +1,6 @@
 import { Duplex } from 'node:stream';
+import { Timer } from '../../../base/index.ts';
 import type { Transport } from '../transport.ts';
-
-/** The longest interval that a timer accepts (24 days). */
-const FOREVER_MS = 2 ** 31 - 1;
 
 /** Creates an in-memory connection: data written to one end is read from the other. Closing either end closes both. */
 export function openPipe(): { readonly near: Transport; readonly far: Transport } {
@@ -20,7 +18,7 @@ class PipeEnd extends Duplex implements Transport {
    * The callback of a write that the other end of the pipe is waiting to complete. It is called when this end is read.
    */
   #waiting: (() => void) | undefined;
-  #holdsProcess: NodeJS.Timeout | undefined;
+  #holdsProcess: Timer | undefined;
 
   constructor() {
     // As with sockets, the end of one direction also ends the other.
@@ -33,11 +31,11 @@ class PipeEnd extends Duplex implements Transport {
 
   /** Unlike a socket, an in-memory pipe does not keep the process alive, so a timer does that instead. */
   ref(): void {
-    if (!this.destroyed) this.#holdsProcess ??= setInterval(() => {}, FOREVER_MS);
+    if (!this.destroyed) this.#holdsProcess ??= new Timer(Number.POSITIVE_INFINITY, () => undefined);
   }
 
   unref(): void {
-    clearInterval(this.#holdsProcess);
+    this.#holdsProcess?.cancel();
     this.#holdsProcess = undefined;
   }
 

@@ -85,9 +85,7 @@ const parsed = new WeakMap<Buffer, Certificate>();
 
 /** @throws Error if it is not a certificate as in RFC 5280, section 4.1 */
 export function parseCertificate(der: Buffer): Certificate {
-  const certificate = parsed.get(der) ?? parse(der);
-  parsed.set(der, certificate);
-  return certificate;
+  return parsed.getOrInsertComputed(der, parse);
 }
 
 function parse(der: Buffer): Certificate {

@@ -1,3 +1,4 @@
+import { NO_BYTES } from '../../../base/index.ts';
 import {
   type Compare,
   Compare_CompareResult,
@@ -12,11 +13,9 @@ import {
 
 /** Helpers that build complete requests, with the protobuf default in every field that is not given. */
 
-const none = new Uint8Array();
-
 export const rangeOf = (key: Uint8Array, more: Partial<RangeRequest> = {}): RangeRequest => ({
   key,
-  range_end: none,
+  range_end: NO_BYTES,
   limit: 0n,
   revision: 0n,
   sort_order: RangeRequest_SortOrder.NONE,
@@ -33,7 +32,7 @@ export const rangeOf = (key: Uint8Array, more: Partial<RangeRequest> = {}): Rang
 
 export const watchOf = (key: Uint8Array, more: Partial<WatchCreateRequest> = {}): WatchCreateRequest => ({
   key,
-  range_end: none,
+  range_end: NO_BYTES,
   start_revision: 0n,
   progress_notify: false,
   filters: [],
@@ -54,7 +53,7 @@ export const ifCreatedAt = (
 
 const createdAt = (key: Uint8Array, revision: bigint): Compare => ({
   key,
-  range_end: none,
+  range_end: NO_BYTES,
   result: Compare_CompareResult.EQUAL,
   target: Compare_CompareTarget.CREATE,
   create_revision: revision,
@@ -67,5 +66,5 @@ export const putOp = (key: Uint8Array, value: Uint8Array, lease: bigint): Reques
 export const rangeOp = (request: RangeRequest): RequestOp => ({ request_range: request });
 
 export const deleteOp = (key: Uint8Array): RequestOp => ({
-  request_delete_range: { key, range_end: none, prev_kv: false },
+  request_delete_range: { key, range_end: NO_BYTES, prev_kv: false },
 });

@@ -54,7 +54,7 @@ class CompactHashCheck {
       const { hash = 0, compact_revision } = peer.response ?? {};
       if (compact_revision === own.compactRevision) {
         compared += 1;
-        groups.set(hash, [...(groups.get(hash) ?? []), peer.id]);
+        groups.getOrInsert(hash, []).push(peer.id);
       } else this.#logSkipped(own, peer, peers.length);
     }
     if (groups.size > 1) return this.#reportMismatch(own, groups, peers.length + 1);

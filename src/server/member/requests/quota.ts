@@ -1,6 +1,6 @@
+import { DEFAULT_QUOTA_BYTES } from '../../../base/etcd/default-quota.ts';
 import type { PutRequest, RequestOp, TxnRequest } from '../../../protocol/wire/index.ts';
 
-const DEFAULT_QUOTA_BYTES = 2 * 1024 ** 3;
 /** etcd's estimates for the size of a lease and of a key's metadata. */
 const LEASE_BYTES = 64;
 const KEY_OVERHEAD_BYTES = 256;

@@ -1,4 +1,4 @@
-import { messageOf, TextError } from '../../../base/index.ts';
+import { messageOf, NO_BYTES, TextError } from '../../../base/index.ts';
 import { parsePeerUrls } from '../../../base/etcd/peer-urls.ts';
 import type { ConfChangeType } from '../../raft/index.ts';
 import { EtcdError, etcdErrors } from '../../../protocol/wire/etcd-error.ts';
@@ -12,7 +12,6 @@ import type { RpcContext } from './context.ts';
 import { askLeader } from './leader-call.ts';
 import { encodeMemberRecord, encodePromotion, type MemberRecord } from '../../../storage/schema/index.ts';
 
-const NO_BYTES = new Uint8Array(0);
 /** A learner can be promoted when its match index is at least this percentage of the leader's. */
 const READY_PERCENT = 90n;
 const RETRY_MS = 50;

@@ -1,5 +1,5 @@
 import type { BucketReader, Capture, Journal } from '../../backend/index.ts';
-import { compareBytes } from '../../../base/index.ts';
+import { compareBytes, NO_BYTES } from '../../../base/index.ts';
 import {
   type AlarmMember,
   type AlarmRequest,
@@ -17,8 +17,6 @@ export const alarmName = (kind: number): string | undefined => NAMES[kind];
 export const raiseAlarm = (memberID: bigint, alarm: AlarmType): { alarm: AlarmRequest } => ({
   alarm: { action: AlarmRequest_AlarmAction.ACTIVATE, memberID, alarm },
 });
-
-const NO_BYTES = new Uint8Array(0);
 
 /** The active alarms of all members. They survive restarts until they are disarmed. */
 export class Alarms {

@@ -1,4 +1,4 @@
-import { equalBytes } from '../../../base/index.ts';
+import { equalBytes, NO_BYTES } from '../../../base/index.ts';
 import {
   EMPTY_CONF_STATE,
   type Entry,
@@ -14,7 +14,6 @@ import { RaftMessage } from '../../../protocol/wire/peer.ts';
 import { PeerError } from '../errors.ts';
 
 const ENTRY_TYPES: readonly EntryType[] = ['EntryNormal', 'EntryConfChange', 'EntryConfChangeV2'];
-const NO_BYTES = new Uint8Array(0);
 
 type WireEntry = ReturnType<typeof EntryCodec.decode>;
 

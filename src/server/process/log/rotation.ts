@@ -1,3 +1,4 @@
+import { DAY_MS } from '../../../base/day.ts';
 import { parseJson, type JsonValue } from '../../../base/parse-json.ts';
 import { TextError } from '../../../base/index.ts';
 
@@ -15,7 +16,6 @@ export interface Rotation {
 }
 
 const MEGABYTE = 1024 * 1024;
-const DAY_MS = 86_400_000;
 const DEFAULT_MEGABYTES = 100;
 
 /**

@@ -1,13 +1,12 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
+import { DAY_MS } from '../../../base/day.ts';
 import { type LogSink, systemClock } from '../../../base/index.ts';
 import { SettingsError } from '../check-settings.ts';
 import { placeOf } from '../listen.ts';
 import type { ServerSettings, TlsSettings } from '../settings.ts';
 import { type Side, sidesOf } from './guards.ts';
-
-const DAY_MS = 24 * 60 * 60 * 1000;
 
 /**
  * Generates the certificates for --auto-tls and --peer-auto-tls, and adds their paths to the settings. The files are

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { hexOf, prefixRange, rangeContains } from '../../../../src/base/index.ts';
+import { prefixRange, rangeContains } from '../../../../src/base/index.ts';
 
 describe('key ranges', () => {
   it.each([
@@ -9,7 +9,7 @@ describe('key ranges', () => {
     ['', '00', '00'],
   ])('the key range for the prefix %j is from %s to %s', (prefix, start, end) => {
     const { key, range_end } = prefixRange(Buffer.from(prefix, 'hex'));
-    expect([hexOf(key), hexOf(range_end)]).toEqual([start, end]);
+    expect([key.toHex(), range_end.toHex()]).toEqual([start, end]);
   });
 
   it.each([

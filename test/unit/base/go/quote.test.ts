@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isPrint } from '../../../../src/base/go/print.ts';
 import { scanQuoted, unquote } from '../../../../src/base/go/unquote.ts';
-import { hexOf, quote, quoteRune, TextError } from '../../../../src/base/index.ts';
+import { quote, quoteRune, TextError } from '../../../../src/base/index.ts';
 import { fromHex, messageOf, recorded } from '../testdata.ts';
 
 describe('isPrint', () => {
@@ -44,7 +44,7 @@ interface UnquoteCase {
 describe('unquote', () => {
   // etcd's tools never read single-quoted character literals.
   it.each(recorded<UnquoteCase>('unquote'))('unquote handles $in as Go does', ({ in: text, hex, err }) => {
-    if (err === null) expect(hexOf(unquote(text))).toBe(hex);
+    if (err === null) expect(unquote(text).toHex()).toBe(hex);
     else expect(messageOf(() => unquote(text))).toBe(err);
   });
 
@@ -55,7 +55,7 @@ describe('unquote', () => {
   it('unquote reverses quote for any bytes', async () => {
     await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
-        expect(hexOf(unquote(quote(bytes)))).toBe(hexOf(bytes));
+        expect(unquote(quote(bytes)).toHex()).toBe(bytes.toHex());
       }),
     );
   });
@@ -63,7 +63,7 @@ describe('unquote', () => {
   it('unquote reverses quote for any text', async () => {
     await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
-        expect(hexOf(unquote(quote(text)))).toBe(Buffer.from(text).toString('hex'));
+        expect(unquote(quote(text)).toHex()).toBe(Buffer.from(text).toString('hex'));
       }),
     );
   });
@@ -84,7 +84,7 @@ describe('scanQuoted', () => {
         return;
       }
       const scanned = scanQuoted(text, 0);
-      expect(hexOf(scanned.bytes)).toBe(hex);
+      expect(scanned.bytes.toHex()).toBe(hex);
       expect(text.slice(scanned.next)).toBe(rest);
     },
   );

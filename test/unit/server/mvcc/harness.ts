@@ -1,6 +1,6 @@
 import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
 import type { BucketReader, Record } from '../../../../src/server/backend/index.ts';
-import { compareBytes, hexOf } from '../../../../src/base/index.ts';
+import { compareBytes } from '../../../../src/base/index.ts';
 import {
   type LeaseBook,
   Store,
@@ -95,12 +95,12 @@ export class FakeDisk implements BucketReader {
 
   put(bucket: BucketName, key: Uint8Array, value: Uint8Array): void {
     this.log.push(`put ${bucket}`);
-    this.#bucket(bucket).set(hexOf(key), [Uint8Array.from(key), Uint8Array.from(value)]);
+    this.#bucket(bucket).set(key.toHex(), [Uint8Array.from(key), Uint8Array.from(value)]);
   }
 
   delete(bucket: BucketName, key: Uint8Array): void {
     this.log.push(`delete ${bucket}`);
-    if (!this.#bucket(bucket).delete(hexOf(key))) throw new Error(`no ${hexOf(key)} to delete in ${bucket}`);
+    if (!this.#bucket(bucket).delete(key.toHex())) throw new Error(`no ${key.toHex()} to delete in ${bucket}`);
   }
 
   records(bucket: BucketName): Record[] {

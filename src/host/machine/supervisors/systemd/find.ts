@@ -56,7 +56,7 @@ function unitsOf(names: ReadonlySet<string>, root: string): Map<string, string[]
     // If a unit is a symbolic link to a file outside systemd's folders, the unit is named after the link and not after
     // its target.
     const real = target.endsWith('.service') && unitFile(target, root) !== undefined ? target : name;
-    units.set(real, [...(units.get(real) ?? []), ...(real === name ? [] : [name])]);
+    units.getOrInsert(real, []).push(...(real === name ? [] : [name]));
   }
   return units;
 }
