@@ -16,9 +16,9 @@ const realTimers: Pick<Clock, 'after'> = {
   },
 };
 
-/** Waits for a duration of any length. Returns early, without an error, when `signal` is aborted. */
+/** Waits for a duration of any length, and not at all for 0. Returns early, without an error, when `signal` is aborted. */
 export function sleep(durationMs: number, signal?: CancelSignal, clock = realTimers): Promise<void> {
-  if (signal?.aborted) return Promise.resolve();
+  if (durationMs <= 0 || signal?.aborted) return Promise.resolve();
   return new Promise((resolve) => {
     const wake = (): void => {
       cancel();
