@@ -36,20 +36,13 @@ export { failUnlessFinished } from './process/exit-guard.ts';
 export type { File, FileInfo, FileSystem, OpenMode } from './files/files.ts';
 export {
   discardTree,
-  FileError,
-  ifReadable,
-  isDeniedFile,
-  isMissingFile,
   makeDirectoriesDurably,
   moveIntoPlace,
   partFilesOf,
-  readFully,
-  readFullyAsync,
   removeLargeFile,
-  statIfPermitted,
-  writeFully,
-  writeFullyAsync,
-} from './files/files.ts';
+} from './files/directories.ts';
+export { FileError, ifReadable, isDeniedFile, isMissingFile, statIfPermitted } from './files/file-errors.ts';
+export { readFully, readFullyAsync, writeFully, writeFullyAsync } from './files/read-write.ts';
 export { formatDuration, formatMs, parseDuration } from './go/duration.ts';
 export { groupBy } from './group-by.ts';
 export { endFirstProcessOnSignals, isFirstProcess } from './process/first-process.ts';

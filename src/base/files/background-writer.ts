@@ -1,5 +1,6 @@
 import { EarlySync } from './early-sync.ts';
-import { type File, writeFullyAsync } from './files.ts';
+import type { File } from './files.ts';
+import { writeFullyAsync } from './read-write.ts';
 
 /**
  * Writes a growing file in the background, one write at a time. It starts syncing to disk before the file is complete.

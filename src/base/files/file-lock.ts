@@ -3,7 +3,7 @@ import { attempt } from '../attempt.ts';
 import { sleep } from '../waiting/wait.ts';
 import { onRelease, type Releasable } from '../release.ts';
 import { tryLockOnWindows } from './file-lock-windows.ts';
-import { FileError } from './files.ts';
+import { FileError } from './file-errors.ts';
 import { flock, NO_LOCK_REASON } from './flock.ts';
 import { lockingDescriptors } from './node-files.ts';
 import { fileError, systemPath } from './system-files.ts';

@@ -3,7 +3,7 @@ import { closeSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { onRelease, type Releasable } from '../release.ts';
 import { isLockedByAnother, openForLock, tryLockFile } from './file-lock.ts';
-import { isMissingFile } from './files.ts';
+import { isMissingFile } from './file-errors.ts';
 import { recordLock } from './record-lock.ts';
 import { closing } from './system-files.ts';
 

@@ -1,7 +1,7 @@
 import fs from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { File, FileSystem, OpenMode } from './files.ts';
-import { FileError, ifReadable, isModeRefused } from './files.ts';
+import { FileError, ifReadable, isModeRefused } from './file-errors.ts';
 import { closing, fileError, statFiles, systemPath } from './system-files.ts';
 import { hasRawBytes, rawText } from '../raw-text.ts';
 import { codeOf } from '../text-error.ts';

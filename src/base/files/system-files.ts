@@ -4,7 +4,8 @@ import { builtins } from '../builtins.ts';
 import { hasRawBytes, rawTextBytes } from '../raw-text.ts';
 import { onRelease, type Releasable } from '../release.ts';
 import { codeOf, isError } from '../text-error.ts';
-import { FileError, type FileInfo, type FileSystem, statIfPermitted } from './files.ts';
+import { FileError, statIfPermitted } from './file-errors.ts';
+import type { FileInfo, FileSystem } from './files.ts';
 
 /** Go's messages for system errors, where they differ from libuv's. */
 const GO_REASONS: Record<string, string> = {

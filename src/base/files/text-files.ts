@@ -1,6 +1,9 @@
 import { checkLimit, inputLimits } from '../limited-input.ts';
 import { builtins } from '../builtins.ts';
-import { discardTree, type FileSystem, isModeRefused, moveIntoPlace, readFully, writeFully } from './files.ts';
+import { discardTree, moveIntoPlace } from './directories.ts';
+import { isModeRefused } from './file-errors.ts';
+import type { FileSystem } from './files.ts';
+import { readFully, writeFully } from './read-write.ts';
 import { utf8Decode, utf8Encode } from '../utf8.ts';
 
 /** Reads a whole small file. @throws FileError, InputLimitError */

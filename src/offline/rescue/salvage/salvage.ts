@@ -1,5 +1,5 @@
 import { dirname, join } from 'node:path';
-import { isInside } from '../../../base/files/files.ts';
+import { isInside } from '../../../base/files/directories.ts';
 import { advice, type Advice, etcdutl, FileError, hint, type Message } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { snapDatabaseName } from '../../../storage/schema/index.ts';

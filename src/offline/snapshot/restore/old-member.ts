@@ -1,6 +1,6 @@
 /** Checks of the member that a restore replaces. They run before anything is written. */
 import { basename, dirname, join, resolve } from 'node:path';
-import { isInside } from '../../../base/files/files.ts';
+import { isInside } from '../../../base/files/directories.ts';
 import {
   advice,
   discardTree,
