@@ -6,7 +6,7 @@ const all = [
     cluster: 'Show the number and size of keys by prefix, namespace or kind',
     snapshot: 'Show the number and size of keys by prefix',
   }),
-  twins('history', () => import('./commands/history.ts'), {
+  twins('history', () => import('./commands/history/history.ts'), {
     cluster: 'Show the versions and deletions of keys',
     snapshot: 'Show the versions and deletions of keys in a snapshot',
   }),
