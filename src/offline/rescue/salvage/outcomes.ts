@@ -1,14 +1,14 @@
 /**
- * Observes a replay that starts from incomplete data, where an entry can have a different outcome than it had in etcd.
+ * Guides a replay that starts from incomplete data, where an entry can have a different outcome than it had in etcd.
  * If an entry creates one revision too many or too few, all later revisions shift, and transactions that compare them
- * fail too.
+ * fail too. So the guide adjusts those comparisons, and tracks the keys whose outcome is not proven.
  */
 import type { Remains } from '../database/remains.ts';
 import { requiredRevision } from '../log/compare.ts';
 import { type LogEntry, type Operations, operationsOf } from '../log/requests.ts';
 import { max, type RevisionRange } from '../ranges.ts';
 import { Flag, type Records, type Row } from '../records.ts';
-import type { MemberState, ReplayObserver } from './replay.ts';
+import type { MemberState, ReplayGuide } from './replay.ts';
 
 /** A replayed record whose revision may differ from the revision that etcd gave it. */
 interface Shifted {
@@ -20,7 +20,7 @@ interface Shifted {
   readonly maxShift: bigint;
 }
 
-export class Outcomes implements ReplayObserver {
+export class Outcomes implements ReplayGuide {
   readonly #records: Records;
   readonly #database: Remains;
   readonly #start: MemberState;
@@ -43,7 +43,7 @@ export class Outcomes implements ReplayObserver {
    */
   #maxShift = 0n;
   #isLastWriteStored = true;
-  /** For each key id, the revision that the current entry's comparison expects, before `before` has adjusted it. */
+  /** For each key id, the revision that the current entry's comparison expects, before it was adjusted. */
   #required = new Map<number, bigint>();
 
   /**
@@ -78,7 +78,7 @@ export class Outcomes implements ReplayObserver {
    * did. The client's revision, which came from etcd, is replaced with the key's revision in the replay. A revision
    * that belongs to an earlier version of the key is made to fail instead.
    */
-  before(entry: LogEntry): void {
+  adjustComparisons(entry: LogEntry): void {
     this.#required = new Map();
     for (const compare of operationsOf(entry).compares) {
       const required = requiredRevision(compare);
@@ -95,7 +95,7 @@ export class Outcomes implements ReplayObserver {
     }
   }
 
-  after(entry: LogEntry, written: readonly Row[]): void {
+  noteOutcome(entry: LogEntry, written: readonly Row[]): void {
     const operations = operationsOf(entry);
     const { lease_grant: grant, lease_revoke: revoke } = entry.request ?? {};
     const isStored = this.#isStored(written.at(-1));

@@ -48,11 +48,12 @@ export interface Replayed extends MemberState {
   readonly doubts: readonly Doubt[];
 }
 
-/** Receives a call for each log entry that a replay applies to the keys. */
-export interface ReplayObserver {
-  /** Called before the entry is applied. It may modify the entry. */
-  before?(entry: LogEntry): void;
-  after(entry: LogEntry, written: readonly Row[]): void;
+/** Steers a replay whose revisions may differ from etcd's, through each log entry that it applies to the keys. */
+export interface ReplayGuide {
+  /** Rewrites the entry's comparisons in place, before the entry is applied. */
+  adjustComparisons(entry: LogEntry): void;
+  /** Learns which records the entry has written. */
+  noteOutcome(entry: LogEntry, written: readonly Row[]): void;
 }
 
 /** The parts of a job that a replay needs. */
@@ -65,7 +66,7 @@ export type ReplayJob = Omit<Job, 'options'> & {
 };
 
 /** Applies the committed entries after `start`, up to the first gap or the requested revision. */
-export function* replay(job: ReplayJob, start: MemberState, observer?: ReplayObserver): Steps<Replayed> {
+export function* replay(job: ReplayJob, start: MemberState, guide?: ReplayGuide): Steps<Replayed> {
   const { work, log, options } = job;
   const first = min(start.index, start.buckets.index) + 1n;
   const last = options.allEntries ? log.lastIndex : log.reach(start.index);
@@ -113,12 +114,12 @@ export function* replay(job: ReplayJob, start: MemberState, observer?: ReplayObs
     if (entry.kind === 'unknown')
       doubts.push({ kind: 'entries', message: `entry ${entry.index} has an unknown format and was skipped` });
     const rows = store.history.length;
-    observer?.before?.(entry);
+    guide?.adjustComparisons(entry);
     store.takeValues(entry);
     if (entry.index <= bucketsIndex) applyToKeys(member, entry);
     else if (entry.change) member.changeMembers(entry.change);
     else ambiguities.apply(entry);
-    observer?.after(entry, store.history.slice(rows));
+    guide?.noteOutcome(entry, store.history.slice(rows));
     if (state.store.revision > job.appliedRevision) firstNewerIndex ??= entry.index;
     ({ index, term } = entry);
     entries++;
