@@ -111,7 +111,7 @@ function* findChangedKey(
     { ...job, commit: log.commit, formerMembers: [] },
     { ...database, index },
     {
-      after(entry, written) {
+      noteOutcome(entry, written) {
         // Before etcd 3.5, the database may have this entry already. The requests before it were then refused.
         if (precision !== 'exact' && liftsRestriction(entry)) changed = undefined;
         changed ??= written.map((row) => work.records.key(row)).find((key) => rangeContains(range, key));

@@ -13,7 +13,7 @@ export interface Anchor extends Position {
   readonly isRepeated: boolean;
 }
 
-interface Alignment {
+export interface Alignment {
   /**
    * An index into the current records of the keys, in revision order. The records from this index on were all written
    * by entries in the log.

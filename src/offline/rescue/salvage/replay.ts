@@ -48,10 +48,10 @@ export interface Replayed extends MemberState {
   readonly doubts: readonly Doubt[];
 }
 
-/** Steers a replay whose revisions may differ from etcd's, through each log entry that it applies to the keys. */
+/** Follows each log entry that a replay applies to the keys, and can steer a replay whose revisions differ from etcd's. */
 export interface ReplayGuide {
   /** Rewrites the entry's comparisons in place, before the entry is applied. */
-  adjustComparisons(entry: LogEntry): void;
+  adjustComparisons?(entry: LogEntry): void;
   /** Learns which records the entry has written. */
   noteOutcome(entry: LogEntry, written: readonly Row[]): void;
 }
@@ -114,7 +114,7 @@ export function* replay(job: ReplayJob, start: MemberState, guide?: ReplayGuide)
     if (entry.kind === 'unknown')
       doubts.push({ kind: 'entries', message: `entry ${entry.index} has an unknown format and was skipped` });
     const rows = store.history.length;
-    guide?.adjustComparisons(entry);
+    guide?.adjustComparisons?.(entry);
     store.takeValues(entry);
     if (entry.index <= bucketsIndex) applyToKeys(member, entry);
     else if (entry.change) member.changeMembers(entry.change);

@@ -1,6 +1,6 @@
-import { cpSync, rmSync, writeFileSync } from 'node:fs';
+import fs, { cpSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { findStaleCopyOnHost } from '../../../../src/cli/commands/defrag/stale-copy.ts';
 import { startMember } from '../../../../src/embed/index.ts';
 import { fakeIo } from '../../../support/fakes/fake-io.ts';
@@ -39,4 +39,33 @@ it('a stale db.tmp on this host stops no defrag of another member or cluster, or
   expect(findStaleCopyOnHost(io, { clusterId: 1n, memberId: undefined })).toBeUndefined();
   rmSync(log, { recursive: true });
   expect(findStaleCopyOnHost(io, ids)).toBeUndefined();
+});
+
+/** Lets each open of a file below `path` fail. */
+function failOpens(path: string, code: 'EIO' | 'EACCES'): void {
+  const { openSync } = fs;
+  const open = vi.spyOn(fs, 'openSync').mockImplementation((file, ...rest) => {
+    if (String(file).startsWith(path)) throw Object.assign(new Error(code), { code, errno: -1 });
+    return openSync(file, ...rest);
+  });
+  onTestFinished(() => open.mockRestore());
+}
+
+it("an I/O error at db.tmp stops the defrag of that member, and no other member's", () => {
+  const { io, stale } = hostWithStaleCopy();
+  failOpens(stale, 'EIO');
+  expect(() => findStaleCopyOnHost(io, ids)).toThrow(`open ${stale}: input/output error`);
+  expect(findStaleCopyOnHost(io, { ...ids, memberId: 1n })).toBeUndefined();
+});
+
+it('an I/O error that hides the owner of a stale db.tmp stops the defrag', () => {
+  const { io, log } = hostWithStaleCopy();
+  failOpens(log, 'EIO');
+  expect(() => findStaleCopyOnHost(io, ids)).toThrow('input/output error');
+});
+
+it.each(['stale', 'log'] as const)('a file that this user may not open stops no defrag: %s', (file) => {
+  const host = hostWithStaleCopy();
+  failOpens(host[file], 'EACCES');
+  expect(findStaleCopyOnHost(host.io, ids)).toBeUndefined();
 });
