@@ -59,7 +59,7 @@ function objects(minor: number, settings: object = { kept: 'a', removed: 'b' }):
   });
   return [
     of('v1', 'PersistentVolume', 'shop', {
-      spec: { ...storage, capacity: { storage: '1Gi' }, hostPath: { path: '/nonexistent' } },
+      spec: { ...storage, capacity: { storage: '1Gi' }, hostPath: { path: '/no-such-path' } },
     }),
     of('v1', 'PersistentVolumeClaim', 'data', { spec: { ...storage, resources: { requests: { storage: '1Gi' } } } }),
     of('v1', 'ConfigMap', 'settings', { data: settings }),

@@ -33,7 +33,7 @@ export const lockCases: readonly Case[] = [
   },
   { line: 'echo in | etcdctl lock n -- cat', covers: ['B-069'], name: 'lock gives its command no stdin' },
   { line: "etcdctl lock n -- sh -c 'kill -9 $$'", covers: ['B-069'] },
-  { line: 'etcdctl lock n -- /nonexistent', covers: ['B-069'] },
+  { line: 'etcdctl lock n -- /no-such-path', covers: ['B-069'] },
   {
     name: 'lock that waits for its turn',
     setup: TAKEN,

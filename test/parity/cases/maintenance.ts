@@ -89,7 +89,7 @@ export const snapshotCases: readonly Case[] = [
   },
   { line: 'etcdctl snapshot save', covers: ['B-068'], versions: ['snapshot save expects'] },
   { line: 'etcdctl snapshot save a b', covers: ['B-068'], versions: ['snapshot save expects'] },
-  { line: 'etcdctl snapshot save /nonexistent/x.db', covers: ['B-068', 'row 58'] },
+  { line: 'etcdctl snapshot save /no-such-path/x.db', covers: ['B-068', 'row 58'] },
   {
     line: 'etcdctl snapshot save s.db --endpoints=$EP,$EP',
     covers: ['B-068', 'row 59'],

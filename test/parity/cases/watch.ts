@@ -138,7 +138,7 @@ export const watchExecCases: readonly Case[] = [
   },
   {
     name: 'watch whose command does not exist',
-    line: 'exec etcdctl watch w1 --rev=$R -- /nonexistent/command',
+    line: 'exec etcdctl watch w1 --rev=$R -- /no-such-path/command',
     setup: PAST,
     steps: [],
     covers: ['B-031'],

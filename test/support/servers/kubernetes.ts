@@ -7,7 +7,7 @@ import { join } from 'node:path';
 export type KubernetesVariable = 'KUBE_BIN' | 'KUBE116_BIN' | 'KUBE118_BIN';
 
 export const kubernetesFolder = (variable: KubernetesVariable = 'KUBE_BIN'): string =>
-  process.env[variable] || '/nonexistent';
+  process.env[variable] || '/no-such-path';
 
 /** At each start, the programs of old releases would look for a cloud's metadata service. */
 export const WITHOUT_CLOUD = { AWS_EC2_METADATA_DISABLED: 'true' } as const;

@@ -29,9 +29,9 @@ describe('a configuration that makes no client', () => {
   });
 
   it('opening a client fails if a TLS file cannot be read, even if no endpoint uses TLS', async () => {
-    const tls = { certFile: '', keyFile: '', caFile: '/nonexistent/ca.crt', serverName: '', skipVerify: false };
+    const tls = { certFile: '', keyFile: '', caFile: '/no-such-path/ca.crt', serverName: '', skipVerify: false };
     const error = await failureOf(open(['http://a:1'], { tls }));
-    expect(error).toMatchObject({ kind: 'config', message: 'open /nonexistent/ca.crt: no such file or directory' });
+    expect(error).toMatchObject({ kind: 'config', message: 'open /no-such-path/ca.crt: no such file or directory' });
   });
 });
 

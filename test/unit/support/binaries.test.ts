@@ -28,7 +28,7 @@ describe('findReleases', () => {
   });
 
   it('findReleases finds an etcd on PATH and reports its release series, such as 3.4', async () => {
-    const releases = findReleases({ PATH: `/nonexistent:${await toolDirectory('3.4.30')}` });
+    const releases = findReleases({ PATH: `/no-such-path:${await toolDirectory('3.4.30')}` });
     expect(releases.map(({ series }) => series)).toEqual(['3.4']);
   });
 
@@ -39,7 +39,7 @@ describe('findReleases', () => {
   });
 
   it('findReleases returns nothing if no etcd is installed', () => {
-    expect(findReleases({ PATH: '/nonexistent' })).toEqual([]);
+    expect(findReleases({ PATH: '/no-such-path' })).toEqual([]);
   });
 
   it('findReleases ignores an unknown release series and an incomplete installation on PATH', async () => {
@@ -60,13 +60,13 @@ describe('findReleases', () => {
   it('findReleases refuses an ETCD_BIN variable that points to the wrong etcd version or to no etcd', async () => {
     const directory = await toolDirectory('3.4.23');
     expect(() => findReleases({ ETCD_BIN_35: directory })).toThrow(/holds etcd 3\.4\.23, not 3\.5/);
-    expect(() => findReleases({ ETCD_BIN_34: '/nonexistent' })).toThrow('ETCD_BIN_34=/nonexistent holds no etcd');
+    expect(() => findReleases({ ETCD_BIN_34: '/no-such-path' })).toThrow('ETCD_BIN_34=/no-such-path holds no etcd');
   });
 });
 
 describe('describeReleases', () => {
   it('describeReleases explains how to get etcd when it is missing', () => {
-    expect(describeReleases({ PATH: '/nonexistent' })).toMatch(/SKIPPED.*etcd-server.*ETCD_BIN_35/);
+    expect(describeReleases({ PATH: '/no-such-path' })).toMatch(/SKIPPED.*etcd-server.*ETCD_BIN_35/);
   });
 
   it('describeReleases throws if etcd is required, and names the missing releases', async () => {

@@ -23,7 +23,7 @@ describe('run', () => {
   });
 
   it('run() rejects when the command does not exist', async () => {
-    await expect(run({ argv: ['/nonexistent/tool'] })).rejects.toThrow('ENOENT');
+    await expect(run({ argv: ['/no-such-path/tool'] })).rejects.toThrow('ENOENT');
   });
 
   it('run() kills a command that takes too long', async () => {

@@ -129,18 +129,23 @@ describeEtcd('make-mirror --once and --checkpoint, on etcd', (release) => {
     const writing = (async () => {
       for (let n = 0; !stop.signal.aborted; n++) await (n % 3 ? put(`busy/${n % 40}`, `${n}`) : del(`busy/${n % 40}`));
     })();
+    const stopWriting = (): Promise<void> => {
+      stop.abort();
+      return writing;
+    };
+    onTestFinished(stopWriting);
     for (let round = 0; round < 20; round++) {
       // Some runs are killed while they compare the keys, and the others while they follow the changes.
       const killAt = (await revisionOf()) + BigInt(1 + round);
       const argv = ['bin/etcdctl.js', 'make-mirror', ...words, `--endpoints=${from}`, to];
       const child = spawn(process.execPath, argv, { env: PATIENT_ENV, stdio: ['ignore', 'ignore', 'inherit'] });
       const ending = once(child, 'exit');
-      while (child.exitCode === null && (await revisionOf()) < killAt);
+      onTestFinished(() => void child.kill('SIGKILL'));
+      await until(async () => child.exitCode !== null || (await revisionOf()) >= killAt);
       child.kill('SIGKILL');
       expect(await ending).toEqual([null, 'SIGKILL']);
     }
-    stop.abort();
-    await writing;
+    await stopWriting();
     expect(await mirror([...words, '--once'])).toMatchObject({ code: 0 });
     expect(await pairs(target, 'busy/')).toEqual(await pairs(source, 'busy/'));
   });

@@ -2,11 +2,12 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, expect, it } from 'vitest';
-import { Deadline } from '../../../../src/base/index.ts';
+import { childController, Deadline } from '../../../../src/base/index.ts';
 import { Election, Mutex, observe, openSession } from '../../../../src/client/concurrency/index.ts';
 import type { Client } from '../../../../src/client/index.ts';
 import type { EtcdRelease } from '../../../support/servers/binaries.ts';
 import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
+import { eventually, until } from '../../../support/until.ts';
 import { bytes, clientOf, cluster, text } from './support.ts';
 
 const children: ChildProcess[] = [];
@@ -31,9 +32,7 @@ function etcdctl(release: EtcdRelease, endpoint: string, ...args: string[]) {
   });
   return {
     output: () => output,
-    says: async (wanted: string) => {
-      while (!output.includes(wanted)) await sleep(5);
-    },
+    says: (wanted: string) => until(() => output.includes(wanted)),
     interrupt: async () => {
       child.kill('SIGINT');
       await once(child, 'exit');
@@ -42,17 +41,17 @@ function etcdctl(release: EtcdRelease, endpoint: string, ...args: string[]) {
 }
 
 /** Waits until `count` keys are in the queue of the lock or election. */
-async function inLine(client: Client, name: string, count: number): Promise<string[]> {
-  for (;;) {
+function inLine(client: Client, name: string, count: number): Promise<string[]> {
+  const keysIfAll = async (): Promise<string[] | false> => {
     const { kvs } = await client.kv.range({
       key: bytes(`${name}/`),
       range_end: bytes(`${name}0`),
       sort_target: 2,
       sort_order: 1,
     });
-    if (kvs.length === count) return kvs.map(({ key }) => text(key));
-    await sleep(5);
-  }
+    return kvs.length === count && kvs.map(({ key }) => text(key));
+  };
+  return eventually(keysIfAll, { intervalMs: 5 });
 }
 
 describeEtcd("a lock beside Go's", (release) => {
@@ -134,15 +133,13 @@ describeEtcd("an election beside Go's", (release) => {
     const theirs = etcdctl(release, endpoints[0]!, 'elect', 'el', 'theirs');
     await theirs.says('theirs');
 
-    const stop = new AbortController();
+    using stop = childController();
     const leaders: string[] = [];
     const observing = (async () => {
       for await (const { kvs } of observe(client, 'el', stop.signal)) leaders.push(text(kvs[0]!.value));
     })();
     // A slow observer sees only the newest value, so wait for each value before causing the next.
-    const isObserved = async (value: string): Promise<void> => {
-      while (leaders.at(-1) !== value) await sleep(5);
-    };
+    const isObserved = (value: string): Promise<void> => until(() => leaders.at(-1) === value);
     await isObserved('theirs');
     const listener = etcdctl(release, endpoints[0]!, 'elect', '-l', 'el');
     await listener.says('theirs');

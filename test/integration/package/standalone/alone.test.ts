@@ -99,14 +99,14 @@ it("the standalone executable ignores Bun's configuration files in the working d
 });
 
 it('the standalone executable works with few file descriptors, and without a home or temporary directory', async () => {
-  const env = { HOME: '/nonexistent', TMPDIR: '/nonexistent' };
+  const env = { HOME: '/no-such-path', TMPDIR: '/no-such-path' };
   const limited = await run({ argv: ['/bin/sh', '-c', `ulimit -n 16; exec ${shellQuote(builtFile())} version`], env });
   expect(seen(limited)).toEqual(await withNode('etcdctl', ['version']));
 });
 
 it('in a sandbox, the standalone executable is on PATH as both etcdctl and etcdutl', async () => {
   const words = ['sandbox', '--', '/bin/sh', '-c', 'etcdctl put k v && etcdutl version'];
-  const [exitCode, stdout] = await alone([builtFile(), ...words], { env: { PATH: '/nonexistent' } });
+  const [exitCode, stdout] = await alone([builtFile(), ...words], { env: { PATH: '/no-such-path' } });
   expect([exitCode, stdout]).toEqual([0, expect.stringMatching(/^OK\netcdutl version: /)]);
 });
 

@@ -40,7 +40,7 @@ describe('a server that cannot be reached', () => {
   it.each([
     ['nobody listens', () => '127.0.0.1:1'],
     ['the name does not resolve', () => 'etcd.invalid:2379'],
-    ['there is no such socket', () => 'unix:///nonexistent/etcd.sock'],
+    ['there is no such socket', () => 'unix:///no-such-path/etcd.sock'],
     ['it hangs up', () => `127.0.0.1:${portOf(mute)}`],
     ['it speaks HTTP/1', () => `127.0.0.1:${portOf(web)}`],
     ['it speaks no TLS', () => `https://127.0.0.1:${portOf(web)}`],

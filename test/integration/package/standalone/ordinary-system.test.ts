@@ -46,9 +46,9 @@ describe.skipIf(why !== undefined)('on an ordinary system', () => {
   });
 
   it('the standalone executable honours loader variables such as LD_PRELOAD', async () => {
-    const { stdout, stderr } = await run({ argv: [builtFile(), 'version'], env: { LD_PRELOAD: '/nonexistent.so' } });
+    const { stdout, stderr } = await run({ argv: [builtFile(), 'version'], env: { LD_PRELOAD: '/no-such-path.so' } });
     expect(stdout.toString()).toMatch(/^etcdctl version: /);
-    expect(stderr.toString()).toContain("object '/nonexistent.so' from LD_PRELOAD cannot be preloaded");
+    expect(stderr.toString()).toContain("object '/no-such-path.so' from LD_PRELOAD cannot be preloaded");
   });
 
   it('the standalone executable passes its environment unchanged to child processes', async () => {

@@ -14,6 +14,6 @@ it('start.c compiles reproducibly, and its code fits into one memory page', ({ s
 });
 
 it('compiling start.c throws UnfitMachine if gcc is not installed', () => {
-  vi.stubEnv('PATH', '/nonexistent');
+  vi.stubEnv('PATH', '/no-such-path');
   expect(compileStart).toThrow(UnfitMachine);
 });

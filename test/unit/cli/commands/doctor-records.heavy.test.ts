@@ -243,7 +243,7 @@ describe('journalctl and systemctl', () => {
     onTestFinished(() => void vi.unstubAllEnvs());
     vi.stubEnv('PATH', folder);
     vi.stubEnv('ETCDCTL_PASSWORD', 'hunter2');
-    await expect(systemTools(['/nonexistent'])('journalctl', [])).rejects.toThrow('journalctl is not installed');
+    await expect(systemTools(['/no-such-path'])('journalctl', [])).rejects.toThrow('journalctl is not installed');
     const variables = (await systemTools([folder])('journalctl', [])).toString();
     expect(variables).toContain('LC_ALL=C');
     expect(variables).not.toMatch(/hunter2|^PATH=/m);

@@ -166,9 +166,9 @@ describe('lock with a command', () => {
     ['is killed', { code: -1, signal: 'killed' }, 255, 'Error: signal: killed\n'],
     [
       'cannot be started',
-      { code: -1, startError: 'fork/exec /nonexistent: no such file or directory' },
+      { code: -1, startError: 'fork/exec /no-such-path: no such file or directory' },
       1,
-      'Error: fork/exec /nonexistent: no such file or directory\n',
+      'Error: fork/exec /no-such-path: no such file or directory\n',
     ],
   ])('lock releases the lock, and then reports that its command %s', async (_name, exit, code, err) => {
     const client = fakeClient({ kv: owned, lease: leaseStubs() });

@@ -40,27 +40,44 @@ describe('put of an object from stdin', () => {
   });
 
   it.each([
-    [3, text.slice(0, -1)],
-    [3, '{"apiVersion":"v1","kind":"List","items":[]}'],
-    [3, text.replaceAll('\0', '')],
-    [3, 'k8s:enc:kms:v2:p:\n\x01a\n'],
-    [3, `k8s:enc:aescbc:v1:k:${'a'.repeat(32)}\n`],
-    [0, `k8s:enc:aescbc:v1:k:${'a'.repeat(31)}\n`],
-    [0, 'k8s:enc:kms:v2:p:\n\x01\n'],
-    [0, '{"apiVersion":"v1","kind":"ConfigMap"}\n'],
-    [0, '/any/text\n'],
-    [0, `k8s:enc:aescbc:v1:aescbckey-2026-01-02T03:04:05+02:00:${'\0'.repeat(32)}`],
-    [3, `k8s:enc:aescbc:v1:aescbckey-2026-01-02T03:04:05+02:00:${'\0'.repeat(32)}\n`],
-    [0, `k8s:enc:aescbc:v1:a: a long name with spaces and \xc3\xa4:${'\0'.repeat(32)}`],
-    [3, `k8s:enc:aescbc:v1:k:\0:${'\0'.repeat(32)}`],
-    [0, `{"apiVersion":"a.test/v1","kind":"A","spec":${'['.repeat(2000)}${']'.repeat(2000)}}\n`],
-    [0, '{"apiVersion":"a.test/v1","kind":"A","spec":"\xff"}\n'],
-    [3, '{"apiVersion":"a.test/v1","kind":"A","spec":'],
-    [0, `\xd9\xd9\xf7${'\x81'.repeat(2000)}\0`],
-    [0, lateEvent],
-    [3, `${lateEvent}\n`],
-    [3, lateEvent.replace('\x32\x07', '\x32\x08')],
-  ])('put of a value under a Kubernetes key exits with %i (case %#)', async (code, input) => {
+    ['refuses', 'a truncated object', text.slice(0, -1)],
+    ['refuses', 'a JSON list', '{"apiVersion":"v1","kind":"List","items":[]}'],
+    ['refuses', 'an object without its zero bytes', text.replaceAll('\0', '')],
+    ['refuses', 'a value of KMS v2 with an added line break', 'k8s:enc:kms:v2:p:\n\x01a\n'],
+    ['refuses', 'an encrypted value with an added line break', `k8s:enc:aescbc:v1:k:${'a'.repeat(32)}\n`],
+    ['accepts', 'an encrypted value whose last byte is a line break', `k8s:enc:aescbc:v1:k:${'a'.repeat(31)}\n`],
+    ['accepts', 'a value of KMS v2 whose last byte is a line break', 'k8s:enc:kms:v2:p:\n\x01\n'],
+    ['accepts', 'a JSON object with a final line break', '{"apiVersion":"v1","kind":"ConfigMap"}\n'],
+    ['accepts', 'plain text', '/any/text\n'],
+    [
+      'accepts',
+      "an encrypted value whose key's name has colons",
+      `k8s:enc:aescbc:v1:aescbckey-2026-01-02T03:04:05+02:00:${'\0'.repeat(32)}`,
+    ],
+    [
+      'refuses',
+      "an encrypted value whose key's name has colons, with an added line break",
+      `k8s:enc:aescbc:v1:aescbckey-2026-01-02T03:04:05+02:00:${'\0'.repeat(32)}\n`,
+    ],
+    [
+      'accepts',
+      "an encrypted value whose key's name has spaces and an umlaut",
+      `k8s:enc:aescbc:v1:a: a long name with spaces and \xc3\xa4:${'\0'.repeat(32)}`,
+    ],
+    ['refuses', 'an encrypted value whose length fits no name of a key', `k8s:enc:aescbc:v1:k:\0:${'\0'.repeat(32)}`],
+    [
+      'accepts',
+      'deeply nested JSON',
+      `{"apiVersion":"a.test/v1","kind":"A","spec":${'['.repeat(2000)}${']'.repeat(2000)}}\n`,
+    ],
+    ['accepts', 'JSON that is not valid UTF-8', '{"apiVersion":"a.test/v1","kind":"A","spec":"\xff"}\n'],
+    ['refuses', 'truncated JSON', '{"apiVersion":"a.test/v1","kind":"A","spec":'],
+    ['accepts', 'deeply nested CBOR', `\xd9\xd9\xf7${'\x81'.repeat(2000)}\0`],
+    ['accepts', 'an Event of the year 10000', lateEvent],
+    ['refuses', 'an Event of the year 10000 with an added line break', `${lateEvent}\n`],
+    ['refuses', 'an Event with a wrong length of a field', lateEvent.replace('\x32\x07', '\x32\x08')],
+  ])('under a Kubernetes key, put %s %s', async (verdict, _, input) => {
+    const code = verdict === 'refuses' ? 3 : 0;
     const client = fakeClient({ kv: { put: {}, range: {} } });
     expect(await runCli(['put', key], client, { stdin: Buffer.from(input, 'latin1') })).toMatchObject({ code });
   });

@@ -89,9 +89,9 @@ describe('defrag of a data directory', () => {
   });
 
   it.each(['etcdctl', 'etcdutl'] as const)('%s defrag --data-dir reports a missing directory', async (tool) => {
-    expect(await runOffline(tool, ['defrag', '--data-dir', '/nonexistent'])).toMatchObject({
+    expect(await runOffline(tool, ['defrag', '--data-dir', '/no-such-path'])).toMatchObject({
       code: 1,
-      err: 'Error: Failed to defragment etcd data[/nonexistent] (stat /nonexistent/member/snap/db: no such file or directory)\n',
+      err: 'Error: Failed to defragment etcd data[/no-such-path] (stat /no-such-path/member/snap/db: no such file or directory)\n',
     });
   });
 

@@ -63,9 +63,9 @@ describe.each(['etcdctl', 'etcdutl'] as const)('%s snapshot verify', (tool) => {
     const run = await verify(text);
     expect(run).toMatchObject({ code: 1, out: '' });
     expect(run.err).toMatch(/^Error: invalid database\n {2}hint: /);
-    expect(await verify('/nonexistent')).toMatchObject({
+    expect(await verify('/no-such-path')).toMatchObject({
       code: 1,
-      err: 'Error: stat /nonexistent: no such file or directory\n',
+      err: 'Error: stat /no-such-path: no such file or directory\n',
     });
     expect(await verify()).toMatchObject({ code: 128, err: 'Error: snapshot verify requires a file or directory\n' });
     expect(await verify(file, '-w', 'protobuf')).toMatchObject({ code: 4 });

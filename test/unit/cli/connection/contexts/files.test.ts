@@ -140,7 +140,7 @@ describe('without a place for contexts', () => {
   it.each([
     {},
     { HOME: '' },
-    { HOME: '/nonexistent' },
+    { HOME: '/no-such-path' },
     { HOME: '/dev/null' },
     { HOME: '/x', XDG_CONFIG_HOME: 'relative' },
   ])('without a contexts folder (%j), commands silently use the default endpoint', async (env) => {
@@ -163,7 +163,7 @@ describe('without a place for contexts', () => {
   it('XDG_CONFIG_HOME takes precedence over HOME for the contexts folder', async () => {
     home.write('prod', prod);
     home.use('prod');
-    const env = { HOME: '/nonexistent', XDG_CONFIG_HOME: `${home.path}/.config` };
+    const env = { HOME: '/no-such-path', XDG_CONFIG_HOME: `${home.path}/.config` };
     expect(await get({ env })).toMatchObject({ code: 0, endpoints: ['prod:1'] });
   });
 });
