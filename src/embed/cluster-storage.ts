@@ -1,4 +1,5 @@
 import { mkdtemp } from 'node:fs/promises';
+// oxlint-disable-next-line no-restricted-imports -- a test cluster's data is meant to be temporary
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nodeFiles } from '../base/files/node-files.ts';

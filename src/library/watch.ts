@@ -70,9 +70,10 @@ async function* allEvents(
   existing: Pages | undefined,
   events: Events,
   marksEnd: boolean,
-  stop: AbortController,
+  stop: Disposable,
   closed: AbortSignal,
 ): Events {
+  using _watch = stop;
   try {
     if (existing) for await (const kvs of prefetched(existing.pages)) yield Array.from(kvs, putEvent);
     if (existing && marksEnd) yield [{ type: 'progress', revision: existing.revision }];
@@ -82,8 +83,6 @@ async function* allEvents(
     if (isFutureRevision(error))
       throw new EtcdError('compacted', 'the cluster was restored or replaced while the existing keys were read');
     throw toEtcdError(error);
-  } finally {
-    stop.abort();
   }
 }
 

@@ -5,6 +5,7 @@
  */
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
+// oxlint-disable-next-line no-restricted-imports -- the lock file is empty
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { onRelease, type Releasable } from '../release.ts';

@@ -3,6 +3,7 @@
  * every file leaves the member room and time.
  */
 import { accessSync, constants } from 'node:fs';
+// oxlint-disable-next-line no-restricted-imports -- this is TemporarySpace
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { attempt } from '../attempt.ts';

@@ -31,6 +31,7 @@ export function sleep(durationMs: number, signal?: CancelSignal, clock = realTim
 }
 
 /** Lets the event loop run once, so that input, timers and signals are handled during long work. */
+// oxlint-disable-next-line habits/no-timer-promise -- the rule points here
 export const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 export const whenAborted = (signal: CancelSignal): Promise<void> =>

@@ -4,6 +4,7 @@
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+// oxlint-disable-next-line no-restricted-imports -- the shell's start-up files are tiny
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { attempt, type Detail, isPowerShell, isPresent, printable, shellQuote, warning } from '../../base/index.ts';

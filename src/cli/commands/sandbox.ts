@@ -1,3 +1,4 @@
+// oxlint-disable-next-line no-restricted-imports -- the sandbox's data is meant to be temporary
 import { tmpdir } from 'node:os';
 import { resolve as resolvePath } from 'node:path';
 import {

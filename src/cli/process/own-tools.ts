@@ -2,6 +2,7 @@
  * Lets a child process start etcdctl and etcdutl by name even if they are not installed, for example in a git clone.
  */
 import { copyFileSync, existsSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+// oxlint-disable-next-line no-restricted-imports -- the launchers are tiny
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import process from 'node:process';

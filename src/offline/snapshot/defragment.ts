@@ -61,7 +61,7 @@ async function writeCompacted(
   { signal, onProgress }: DefragmentOptions,
 ): Promise<number> {
   const source = openDatabase(from, files);
-  let target: File | undefined;
+  let target: File | undefined = undefined;
   using _files = onRelease(() => {
     source.close();
     target?.close();

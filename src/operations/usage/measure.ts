@@ -131,6 +131,12 @@ export async function findLargestKeys(dependencies: ReadDependencies, options: R
   return scanCluster(dependencies, reader, options, (source) => rankKeys(source, options));
 }
 
+const compactedTwice = (cause: unknown): Error =>
+  new OperationError('compacted', 'the history was compacted twice while the keys were read', {
+    details: [hint`ask for a smaller prefix; du --history reads a snapshot, so a compaction cannot interrupt it`],
+    cause,
+  });
+
 /** If the latest revision is compacted while it is read, `scan` runs once more, at a later revision. */
 function scanCluster(
   dependencies: ReadDependencies,
@@ -138,15 +144,13 @@ function scanCluster(
   { revision = 0n, filterOf }: Selection,
   scan: (source: ScanSource) => Promise<Usage>,
 ): Promise<Usage> {
-  const exhausted = (cause: unknown): Error =>
-    new OperationError('compacted', 'the history was compacted twice while the keys were read', {
-      details: [hint`ask for a smaller prefix; du --history reads a snapshot, so a compaction cannot interrupt it`],
-      cause,
-    });
-  return retry({ attempts: 2, when: (error) => isCompacted(error) && revision <= 0n, exhausted }, async () => {
-    const keys = clusterKeys(dependencies, () => reader, revision);
-    return scan(await narrow(keys, filterOf));
-  });
+  return retry(
+    { attempts: 2, when: (error) => isCompacted(error) && revision <= 0n, exhausted: compactedTwice },
+    async () => {
+      const keys = clusterKeys(dependencies, () => reader, revision);
+      return scan(await narrow(keys, filterOf));
+    },
+  );
 }
 
 interface HistoryDependencies extends ReadDependencies {

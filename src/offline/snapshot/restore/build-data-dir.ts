@@ -94,6 +94,7 @@ export async function buildDataDir<Result extends Identity>(
   } catch (error) {
     discard(staging, log);
     throw error;
+    // oxlint-disable-next-line habits/prefer-using -- the lock must outlast `discard`, and end before the log line
   } finally {
     staging.release();
   }

@@ -185,6 +185,7 @@ export function readRevision(files: FileSystem, path: string): OldRevision | und
     return { revision, isUnused: revision === compacted && !hasRun };
   } catch {
     return undefined; // a damaged database is a common reason for a restore
+    // oxlint-disable-next-line habits/prefer-using -- the catch above must not hide a failed close
   } finally {
     database?.close();
   }
