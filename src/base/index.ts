@@ -89,6 +89,7 @@ export {
   hint,
   type Message,
   reworded,
+  type Warning,
   warning,
   withPrefix,
 } from './advice/message.ts';

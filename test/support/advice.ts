@@ -2,7 +2,7 @@
 import { expect } from 'vitest';
 import { messageText, spansOf as spansWith } from '../../src/base/advice/render.ts';
 import * as fixes from '../../src/operations/doctor/fix.ts';
-import { type Advice, asMessage, type Detail, detailsOf } from '../../src/base/index.ts';
+import { type Advice, asMessage, type Detail, detailsOf, type Message } from '../../src/base/index.ts';
 
 export const textOf = (value: Detail): string => messageText(asMessage(value), {});
 
@@ -31,3 +31,10 @@ export function withText(value: unknown): unknown {
   if ('kind' in value && KINDS.includes(value.kind)) return textOf(value as Detail);
   return Object.fromEntries(Object.entries(value).map(([name, inner]) => [name, withText(inner)]));
 }
+
+/** Returns the text of each warning in the calls of a mock, followed by its details if it has any. */
+export const warningsIn = (calls: readonly (readonly [Message])[]): (string | string[])[][] =>
+  calls.map(([{ kind, text, details }]) => {
+    if (kind !== 'warning') throw new Error(`a ${kind} was reported as a warning`);
+    return details === undefined ? [textOf(text)] : [textOf(text), details.map(textOf)];
+  });

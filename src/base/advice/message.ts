@@ -19,8 +19,17 @@ type Template = Parameters<typeof advice>;
 /** Says why something has failed. */
 export const cause = (...template: Template): Message => ({ kind: 'cause', text: advice(...template) });
 
+/** A warning without a command, so JSON and the library can use its text as it is. */
+export interface Warning extends Message {
+  readonly text: string;
+}
+
 /** Says that the result may not be what the user expects. A warning ends the silence of `--quiet`. */
-export const warning = (...template: Template): Message => ({ kind: 'warning', text: advice(...template) });
+export function warning(words: TemplateStringsArray, ...values: readonly (string | number | bigint)[]): Warning;
+export function warning(...template: Template): Message;
+export function warning(...template: Template): Message {
+  return { kind: 'warning', text: advice(...template) };
+}
 
 /** Says what the user can do next. */
 export const hint = (...template: Template): Message => ({ kind: 'hint', text: advice(...template) });

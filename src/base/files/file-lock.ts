@@ -1,4 +1,5 @@
 import fs from 'node:fs';
+import { warning, type Warning } from '../advice/message.ts';
 import { attempt } from '../attempt.ts';
 import { sleep } from '../waiting/wait.ts';
 import { onRelease, type Releasable } from '../release.ts';
@@ -27,10 +28,11 @@ export interface FileLock extends Releasable {
 }
 
 /** The warning for work that goes on although its lock could not be taken. */
-export const notLocked = (subject: string, risk: string): string => `cannot lock ${subject} ${NO_LOCK_REASON}: ${risk}`;
+export const notLocked = (subject: string, risk: string): Warning =>
+  warning`cannot lock ${subject} ${NO_LOCK_REASON}: ${risk}`;
 
 /** The warning that is shown when a database is changed although its lock could not be taken. */
-export const NOT_LOCKED: string = notLocked('the database', 'a running etcd may go unnoticed');
+export const NOT_LOCKED: Warning = notLocked('the database', 'a running etcd may go unnoticed');
 
 export type LockKind = 'shared' | 'exclusive';
 

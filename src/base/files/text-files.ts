@@ -1,5 +1,7 @@
+import { type Warning, warning } from '../advice/message.ts';
 import { checkLimit, inputLimits } from '../limited-input.ts';
 import { builtins } from '../builtins.ts';
+import { workError } from '../text-error.ts';
 import { discardTree, moveIntoPlace } from './directories.ts';
 import { isModeRefused } from './file-errors.ts';
 import type { FileSystem } from './files.ts';
@@ -34,7 +36,7 @@ export function replacePrivateText(files: FileSystem, path: string, text: string
     else files.rename(partial, path);
   } catch (error) {
     discardTree(files, partial);
-    throw error;
+    throw workError(error);
   }
 }
 
@@ -57,9 +59,11 @@ export function restrictMode(files: FileSystem, path: string, mode: number): voi
 }
 
 /** Returns a warning if a file that we have created as private is not private. A share may ignore modes without an error. */
-export function exposureWarnings(files: FileSystem, path: string): string[] {
+export function exposureWarnings(files: FileSystem, path: string): Warning[] {
   // Windows has access control lists instead of modes.
   const mode = process.platform === 'win32' ? 0 : (files.stat(path)?.mode ?? 0);
   if ((mode & 0o044) === 0) return [];
-  return [`other users may be able to read the secrets in ${path}: its file system keeps the mode ${mode.toString(8)}`];
+  return [
+    warning`other users may be able to read the secrets in ${path}: its file system keeps the mode ${mode.toString(8)}`,
+  ];
 }

@@ -1,6 +1,6 @@
 /** The part that `etcdctl backup` and `etcdutl backup` share. */
 import { nodeFiles } from '../../base/files/node-files.ts';
-import { etcdctl, FileError, hint, warning } from '../../base/index.ts';
+import { etcdctl, FileError, hint, type Message, warning } from '../../base/index.ts';
 import { backUpDataDir, dataDirPaths } from '../../offline/rescue/index.ts';
 import { commandError } from '../errors/errors.ts';
 import { bool, type FlagValues, string } from '../flags/index.ts';
@@ -22,7 +22,7 @@ export async function runBackup(
 ): Promise<void> {
   const [source, target] = [dataDirPaths(dataDir, walDir), dataDirPaths(backupDir, backupWalDir)];
   const signal = io.interrupts();
-  const onWarning = (text: string): void => reporter.report(warning`${text}`);
+  const onWarning = (message: Message): void => reporter.report(message);
   const save = etcdctl`snapshot save FILE`;
   try {
     await orInterrupted(signal, () =>

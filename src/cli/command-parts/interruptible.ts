@@ -1,4 +1,5 @@
 /** What a command needs to work on files until it is interrupted. */
+import { workError } from '../../base/index.ts';
 import { SilentExit } from '../errors/errors.ts';
 import { interruptExitCode } from '../errors/exit-codes.ts';
 
@@ -7,6 +8,6 @@ export async function orInterrupted<T>(signal: AbortSignal, work: () => Promise<
   try {
     return await work();
   } catch (error) {
-    throw signal.aborted ? new SilentExit(interruptExitCode(signal)) : error;
+    throw signal.aborted ? new SilentExit(interruptExitCode(signal)) : workError(error);
   }
 }

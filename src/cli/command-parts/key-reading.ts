@@ -1,5 +1,4 @@
 /** Flags and helpers for the commands that read all keys of a prefix. */
-import { warning } from '../../base/index.ts';
 import type { ReadDependencies } from '../../operations/keys/index.ts';
 import type { Grouping } from '../../operations/usage/index.ts';
 import type { Arguments } from '../program/command.ts';
@@ -18,7 +17,7 @@ export const consistencyFlag = {
 
 export const readDependencies = (context: Context): ReadDependencies => ({
   access: clusterAccess(context),
-  onWarning: (text) => context.report(warning`${text}`),
+  onWarning: (message) => context.report(message),
 });
 
 /** Runs an operation with a progress bar. */

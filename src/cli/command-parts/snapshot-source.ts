@@ -1,5 +1,5 @@
 import { nodeFiles } from '../../base/files/node-files.ts';
-import { detailsOf, type FileSystem, hint, type Message } from '../../base/index.ts';
+import { detailsOf, type FileSystem, hint, type Message, workError } from '../../base/index.ts';
 import { type OpenOptions, withKeysOf } from '../../offline/rescue/open-keys.ts';
 import { damageOf } from '../../offline/snapshot/errors.ts';
 import type { SnapshotSource } from '../../offline/snapshot/index.ts';
@@ -47,7 +47,8 @@ export const isStored = (path: SnapshotSource): path is string =>
 export async function withDamageHint<T>(path: SnapshotSource, work: () => Promise<T>): Promise<T> {
   try {
     return await work();
-  } catch (error) {
+  } catch (thrown) {
+    const error = workError(thrown);
     if (error instanceof CliError || damageOf(error) === undefined) throw error;
     throw withDetails(error, await hintsFor(error, path));
   }

@@ -1,13 +1,4 @@
-import {
-  correction,
-  type Detail,
-  etcdctl,
-  explained,
-  printable,
-  rawText,
-  type ShellCommand,
-  warning,
-} from '../../base/index.ts';
+import { correction, etcdctl, type Message, printable, rawText, type ShellCommand } from '../../base/index.ts';
 import { Spool } from '../../base/files/spool.ts';
 import { createInspector } from '../../operations/cluster/index.ts';
 import { asFolder } from '../../operations/keys/index.ts';
@@ -69,8 +60,7 @@ async function run(context: Context, options: Options): Promise<number> {
 
 async function importWith(context: Context, spool: Spool, options: Options): Promise<number> {
   const source = options.path === '-' ? context.io.stdin : chunksOf(options.path);
-  const onWarning = (text: string, details: readonly Detail[] = []): void =>
-    context.report(explained(warning`${text}`, details));
+  const onWarning = (message: Message): void => context.report(message);
   const { maxRequestBytes } = context.settings.client;
   const input = readInput(source, { maxRequestBytes, fileName: options.path, flatten: options.flatten, onWarning });
   const bars = { comparing: progressBar(context, 'comparing'), writing: progressBar(context, 'writing') };

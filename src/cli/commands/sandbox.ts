@@ -82,7 +82,7 @@ async function run(
   const interrupted = io.interrupts();
   const sandbox = await orInterrupted(interrupted, () => started(() => start(cluster, interrupted)));
   try {
-    for (const problem of sandbox.warnings ?? []) context.report(warning`${problem}`);
+    for (const each of sandbox.warnings ?? []) context.report(each);
     if (sandbox.hasDefaultAuth) context.report(DEFAULT_AUTH);
     if (exec.length === 0 && io.stdin.isTty) {
       if (hasShell(io.env)) return await runShell(context, cluster, sandbox, interrupted);

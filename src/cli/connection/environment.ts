@@ -1,5 +1,5 @@
 import { sep } from 'node:path';
-import { messageOf } from '../../base/index.ts';
+import { messageOf, type Warning, warning } from '../../base/index.ts';
 import { type FlagSpecs, flagName } from '../flags/index.ts';
 
 /** The result of reading the `ETCDCTL_*` variables. */
@@ -7,7 +7,7 @@ export interface EnvironmentReading {
   /** Values from variables, by flag name. Flags on the command line are not included. */
   readonly values: ReadonlyMap<string, unknown>;
   /** Warnings for stderr. */
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Warning[];
 }
 
 const prefix = 'ETCDCTL_';
@@ -45,21 +45,22 @@ export function readEnvironment(
   silent: readonly string[] = [],
 ): EnvironmentReading {
   const values = new Map<string, unknown>();
-  const warnings: string[] = [];
+  const warnings: Warning[] = [];
   let known: ReadonlyMap<string, string> | undefined;
 
   for (const [variable, text] of Object.entries(env)) {
     if (!variable.startsWith(prefix) || text === undefined || silent.includes(variable)) continue;
     if (variable === 'ETCDCTL_REPLACES') continue; // read before the command line is parsed
     if (variable === 'ETCDCTL_API') {
-      if (text === '2') warnings.push('ETCDCTL_API=2 is ignored: only the v3 API has this command with these flags');
-      else if (text !== '3' && text !== '') warnings.push(`ETCDCTL_API=${text} is ignored: it must be 2 or 3`);
+      if (text === '2')
+        warnings.push(warning`ETCDCTL_API=2 is ignored: only the v3 API has this command with these flags`);
+      else if (text !== '3' && text !== '') warnings.push(warning`ETCDCTL_API=${text} is ignored: it must be 2 or 3`);
       continue;
     }
     known ??= new Map(Object.keys(specs).map((flag) => [variableName(flag), flag]));
     const name = known.get(variable);
     const spec = name === undefined ? undefined : specs[name];
-    if (name === undefined || spec === undefined) warnings.push(unrecognized(variable));
+    if (name === undefined || spec === undefined) warnings.push(warning`${unrecognized(variable)}`);
     else if (text !== '') {
       try {
         const value = spec.parse(text);
@@ -75,12 +76,12 @@ export function readEnvironment(
         )
           values.set(name, value);
         else if (String(value) !== String(given.get(name)))
-          warnings.push(`${variable} is ignored: --${flagName(name)} was given`);
+          warnings.push(warning`${variable} is ignored: --${flagName(name)} was given`);
       } catch (error) {
         // Go takes an invalid boolean for false. To ignore ETCDCTL_INSECURE_TRANSPORT=no would mean plaintext.
         const isSwitchedOff = spec.default === true && !given.has(name);
         if (isSwitchedOff) values.set(name, false);
-        warnings.push(`${variable} ${isSwitchedOff ? 'counts as false' : 'is ignored'}: ${messageOf(error)}`);
+        warnings.push(warning`${variable} ${isSwitchedOff ? 'counts as false' : 'is ignored'}: ${messageOf(error)}`);
       }
     }
   }

@@ -1,4 +1,4 @@
-import type { InputLimit, Message } from '../../base/index.ts';
+import type { InputLimit, Message, Warning } from '../../base/index.ts';
 
 /**
  * An output of the process. Writes are in order. If the pipe of stdout is closed, `write` ends the process
@@ -34,7 +34,7 @@ export interface PendingOutput {
   /** Whether the command has to wait before it produces more of its result. */
   readonly isFull: boolean;
   /** The warning of a watch that has to wait. */
-  readonly warning: string;
+  readonly warning: Warning;
   /** If a command sets this, even a successful run waits for the reader of stderr, until a signal arrives. */
   isAwaited: boolean;
   /** Resolves when `bytes` may have become less. */

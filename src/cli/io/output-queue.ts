@@ -1,3 +1,4 @@
+import type { Warning } from '../../base/index.ts';
 import type { Backlog } from '../../operations/backlog/backlog.ts';
 import type { PendingOutput } from './io.ts';
 
@@ -42,7 +43,7 @@ export class OutputQueue implements PendingOutput {
     return this.#backlog.isFull;
   }
 
-  get warning(): string {
+  get warning(): Warning {
     return this.#backlog.space.warning;
   }
 

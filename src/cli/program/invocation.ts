@@ -1,4 +1,3 @@
-import { warning } from '../../base/index.ts';
 import { globalFlags, type GlobalValues, readEnvironment, variableName } from '../connection/index.ts';
 import { imitates } from '../io/release-traits.ts';
 import type { Run } from '../io/run.ts';
@@ -68,7 +67,7 @@ export async function validate(line: CommandLine): Promise<Invocation> {
     set.delete('commandTimeout');
   }
   const options = await command.options(merged, invocation);
-  for (const text of reading.warnings) line.reporter.inform(warning`${text}`);
+  for (const each of reading.warnings) line.reporter.inform(each);
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the global flags are among what every command inherits
   const flags = merged as unknown as GlobalValues;
   const mutation =

@@ -1,5 +1,4 @@
 /** Opens the context of a command that contacts no cluster, or whose target could not be resolved. */
-import { warning } from '../../base/index.ts';
 import { defaultSettings, formatOf, readEnvironment, type Settings, variableName } from '../connection/index.ts';
 import { createPrinter } from '../printers/index.ts';
 import { formats } from '../printers/printer.ts';
@@ -48,7 +47,7 @@ function offlineOutput(invocation: Invocation): Partial<Settings> {
   const names = tool.readsVariables === true ? ['writeOut', 'hex'].map(variableName) : [];
   const env = Object.fromEntries(Object.entries(io.env).filter(([name]) => names.includes(name)));
   const reading = readEnvironment(env, inheritedFlags(selected.path), typed);
-  for (const text of reading.warnings) invocation.reporter.inform(warning`${text}`);
+  for (const each of reading.warnings) invocation.reporter.inform(each);
   const flags = {
     ...invocation.flags,
     hex: invocation.parsed.values['hex'] === true,

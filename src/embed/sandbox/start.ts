@@ -3,7 +3,7 @@ import { mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { notLocked, tryLockFile } from '../../base/files/file-lock.ts';
 import { nodeFiles } from '../../base/files/node-files.ts';
-import { discardTree, type FileSystem, isPowerShell } from '../../base/index.ts';
+import { discardTree, type FileSystem, isPowerShell, type Warning } from '../../base/index.ts';
 import { exposureWarnings, readText, writePrivateText } from '../../base/files/text-files.ts';
 import type { EtcdPki, PkiPaths } from '../../server/pki/index.ts';
 import { makeClusterDirectory } from '../cluster-storage.ts';
@@ -41,7 +41,7 @@ export interface RunningSandbox {
   /** Set if authentication was enabled without being asked for. */
   readonly hasDefaultAuth?: boolean;
   /** Says if other users can read the keys or the password, and if the data cannot be locked. */
-  readonly warnings?: readonly string[];
+  readonly warnings?: readonly Warning[];
   stop(): Promise<void>;
 }
 
@@ -123,7 +123,7 @@ function needsAuth(files: FileSystem, directory: string, options: SandboxOptions
 }
 
 /** The members report a missing lock in their log, which a sandbox does not show. @param path any file beside their data */
-function lockWarnings(path: string): string[] {
+function lockWarnings(path: string): Warning[] {
   const lock = tryLockFile(path, 'exclusive');
   lock?.release();
   return lock?.held === false ? [notLocked('the data', 'a second sandbox in this directory would damage it')] : [];

@@ -68,10 +68,11 @@ export async function saveBackup(
   check('directory', directory, PATH);
   checkFields('keep', keep, { last: KEPT, daily: KEPT, weekly: KEPT });
   const { last = 0, daily = 0, weekly = 0 } = keep;
-  return withCluster(cluster, options, (access, signal, config) =>
+  const saved = await withCluster(cluster, options, (access, signal, config) =>
     save(
       { access, inspector: createInspector(config), files: nodeFiles, clock: systemClock, signal, onProgress },
       { directory, minFree, keep: { last, daily, weekly } },
     ),
   );
+  return { ...saved, warnings: saved.warnings.map(({ text }) => text) };
 }

@@ -63,24 +63,20 @@ export async function withKeysOf<T>(
 ): Promise<T> {
   const { files = nodeFiles, lock = lockForReading, signal, range = allKeys(), revision = 0n, exemption } = options;
   const member = typeof source === 'string' ? await findMember(files, source) : undefined;
-  const opened = await openSource(member?.database ?? source, options);
-  try {
-    if (exemption === undefined) {
-      const { openDatabase } = await import('../snapshot/index.ts');
-      const { requireOwnDigest } = await import('../snapshot/verify/verify.ts');
-      // A file that is cut short, or is no database, gets that error instead of one about its digest.
-      openDatabase(opened.path, opened.files).close();
-      await requireOwnDigest(opened.files, opened.path, signal);
-    }
-    if (member !== undefined && exemption !== 'status' && revision <= 0n) {
-      const { refuseNewerLog, requireSoundLog } = await import('./member-log.ts');
-      const dependencies = { files, lock, signal };
-      await (exemption === 'verify'
-        ? requireSoundLog(dependencies, member)
-        : refuseNewerLog(dependencies, member, range));
-    }
-    return await work(opened);
-  } finally {
-    opened.release();
+  using opened = await openSource(member?.database ?? source, options);
+  if (exemption === undefined) {
+    const { openDatabase } = await import('../snapshot/index.ts');
+    const { requireOwnDigest } = await import('../snapshot/verify/verify.ts');
+    // A file that is cut short, or is no database, gets that error instead of one about its digest.
+    openDatabase(opened.path, opened.files).close();
+    await requireOwnDigest(opened.files, opened.path, signal);
   }
+  if (member !== undefined && exemption !== 'status' && revision <= 0n) {
+    const { refuseNewerLog, requireSoundLog } = await import('./member-log.ts');
+    const dependencies = { files, lock, signal };
+    await (exemption === 'verify'
+      ? requireSoundLog(dependencies, member)
+      : refuseNewerLog(dependencies, member, range));
+  }
+  return await work(opened);
 }

@@ -7,6 +7,7 @@ import {
   type FileSystem,
   type LogSink,
   onRelease,
+  workError,
 } from '../../base/index.ts';
 import type { TakeLock } from '../../base/files/file-lock.ts';
 import { BboltError, copyCompacted, openDatabase, runSteps } from '../../storage/bbolt/index.ts';
@@ -46,7 +47,8 @@ export async function defragment(options: DefragmentOptions): Promise<void> {
     const took = formatMs(performance.now() - startMs);
     const fields = { path, 'current-db-size-bytes-diff': after - before, ...sizeFields(after), took };
     log({ level: 'info', message: 'finished defragmenting directory', fields });
-  } catch (error) {
+  } catch (thrown) {
+    const error = workError(thrown);
     discardTree(files, temporary);
     if (!(error instanceof BboltError)) throw error;
     throw new SnapshotError('invalid', error.message, { cause: error });

@@ -1,5 +1,5 @@
 import { collectGarbage } from '../../base/process/garbage.ts';
-import { asBuffer, assert, formatSize } from '../../base/index.ts';
+import { asBuffer, assert, formatSize, warning, type Warning } from '../../base/index.ts';
 import { Spool } from '../../base/files/spool.ts';
 import { TemporarySpace } from '../../base/files/temporary-space.ts';
 
@@ -57,9 +57,9 @@ export class BacklogSpace {
   }
 
   /** The warning of a watch that has to wait for its consumer. */
-  get warning(): string {
+  get warning(): Warning {
     const size = formatSize(this.memoryBytes + this.diskBytes);
-    return `the backlog has reached its limit at ${size} (TMPDIR is ${this.#space.directoryFor()}). The watch now waits, and a compaction may end it`;
+    return warning`the backlog has reached its limit at ${size} (TMPDIR is ${this.#space.directoryFor()}). The watch now waits, and a compaction may end it`;
   }
 }
 

@@ -1,4 +1,4 @@
-import { assert, builtins } from '../../base/index.ts';
+import { assert, builtins, type Message } from '../../base/index.ts';
 import type { WatchUpdate } from '../../client/index.ts';
 import { WatchResponse } from '../../protocol/wire/services/watch.ts';
 import { Backlog, type BacklogSpace } from './backlog.ts';
@@ -44,7 +44,7 @@ const EMPTY_RESPONSE = WatchResponse.decode(new Uint8Array());
 export async function* receiveAhead<Update extends WatchUpdate>(
   updates: Iterable<Update> | AsyncIterable<Update>,
   space: BacklogSpace,
-  onWarning: (text: string) => void,
+  onWarning: (message: Message) => void,
 ): AsyncGenerator<Update, undefined> {
   const queue = new UpdateQueue<Update>(space);
   const state = { isDone: false, hasWarned: false };

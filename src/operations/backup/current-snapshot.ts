@@ -3,7 +3,7 @@
  * the request to any member.
  */
 import { TemporaryFileError } from '../../base/files/temporary-space.ts';
-import { FileError, type FileSystem, messageOf } from '../../base/index.ts';
+import { FileError, type FileSystem, messageOf, type Warning, warning, workError } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
 import { type DatabasePosition, positionOf, withDatabase } from '../../offline/snapshot/read/position.ts';
 import { isTransient, requestFailure, type SourceMember } from '../cluster/index.ts';
@@ -53,7 +53,7 @@ export interface CurrentSnapshot extends Lag, Received {
   /** The member that was picked last. */
   readonly source: SourceMember;
   /** The warnings of `source`, followed by a warning for `doubt` if that is set. */
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Warning[];
 }
 
 /**
@@ -114,7 +114,7 @@ async function downloadTo(
   const lag = await lagOfFile(dependencies, partPath, source);
   if (compressed && !(await compressed.copies.isIntact(partPath)))
     throw damagedSnapshot('the compressed file does not match its digest');
-  const doubts = lag.doubt === undefined ? [] : [`the snapshot may lack recent writes: ${lag.doubt}`];
+  const doubts = lag.doubt === undefined ? [] : [warning`the snapshot may lack recent writes: ${lag.doubt}`];
   const warnings = [...source.warnings, ...doubts];
   return { ...lag, ...received, part, partPath, source, warnings };
 }
@@ -128,7 +128,8 @@ async function lagOfFile(
   try {
     const plain = (await compressed?.copies.open(path)) ?? { files, path };
     return lagOf(await withDatabase(plain.files, plain.path, positionOf), source);
-  } catch (error) {
+  } catch (thrown) {
+    const error = workError(thrown);
     bounds.signal?.throwIfAborted();
     if (error instanceof FileError && !(error instanceof TemporaryFileError)) throw error;
     // Keep the snapshot, because even a copy of a damaged database may be useful to the user.

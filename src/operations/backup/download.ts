@@ -203,13 +203,9 @@ async function throughTemporaryFile(
   const { path, files } = temporaryCopies(job.files, job.temporarySpace);
   const createPart = (): PartFile => PartFile.create(files, path);
   const snapshot = await downloadCurrent({ ...job, ...job.limits(), files, createPart }, source);
-  const file = files.open(snapshot.partPath, 'read');
-  try {
-    if (job.compress) await compressInto(write, chunksOf(file));
-    else for await (const chunk of chunksOf(file)) await write(chunk);
-    return snapshot;
-  } finally {
-    file.close();
-    await snapshot.part.discard();
-  }
+  await using _part = snapshot.part;
+  using file = files.open(snapshot.partPath, 'read');
+  if (job.compress) await compressInto(write, chunksOf(file));
+  else for await (const chunk of chunksOf(file)) await write(chunk);
+  return snapshot;
 }

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { type FileSystem, timeInName } from '../../base/index.ts';
+import { type FileSystem, timeInName, type Warning, warning } from '../../base/index.ts';
 
 /** A snapshot that `snapshot save --dir` has saved, as its name describes it. */
 export interface BackupFile {
@@ -41,13 +41,14 @@ export function backupsIn(files: FileSystem, directory: string): BackupFile[] {
 const PACKED_ENDING = /(?:\.(?:tar|t?gz|zst|xz|bz2|lz4|zip|7z|gpg|age|enc))+$/;
 
 /** The rotation removes no backup that the user has compressed or encrypted, because the user may have meant to keep it. */
-export function packedBackupWarnings(files: FileSystem, directory: string, clusterId: string): string[] {
+export function packedBackupWarnings(files: FileSystem, directory: string, clusterId: string): Warning[] {
   const packed = files
     .list(directory)
     .filter((name) => PACKED_ENDING.test(name) && parseName(name.replace(PACKED_ENDING, ''))?.clusterId === clusterId);
-  if (packed.length === 0) return [];
+  const [first] = packed;
+  if (first === undefined) return [];
   return [
-    `backups that another program has compressed or encrypted are neither counted nor removed: ${packed.length}, such as ${packed[0]}`,
+    warning`backups that another program has compressed or encrypted are neither counted nor removed: ${packed.length}, such as ${first}`,
   ];
 }
 

@@ -1,6 +1,6 @@
 import { bugBehind } from '../../base/bugs.ts';
 import { TemporaryFileError } from '../../base/files/temporary-space.ts';
-import { FileError, type FileSystem } from '../../base/index.ts';
+import { FileError, type FileSystem, workError } from '../../base/index.ts';
 import {
   canFollow,
   type Database,
@@ -148,7 +148,8 @@ export class Histories {
   ): Promise<T | undefined> {
     try {
       return await this.#withDatabase(backup, (a) => this.#withDatabase(other, (b) => compare(a, b)));
-    } catch (error) {
+    } catch (thrown) {
+      const error = workError(thrown);
       this.#signal?.throwIfAborted();
       if (error instanceof TemporaryFileError) throw error;
       const readError = error instanceof FileError ? error : bugBehind(error);

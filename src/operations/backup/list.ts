@@ -1,6 +1,6 @@
 import { bugBehind } from '../../base/bugs.ts';
 import { TemporaryFileError, TemporarySpace } from '../../base/files/temporary-space.ts';
-import { type Clock, FileError, type FileSystem, messageOf } from '../../base/index.ts';
+import { type Clock, FileError, type FileSystem, messageOf, onRelease, workError } from '../../base/index.ts';
 import type { OnProgress } from './download.ts';
 import { bugText } from './errors.ts';
 import { type BackupFile, backupsIn } from './files.ts';
@@ -44,6 +44,7 @@ async function verdictOn(
   const { verifySnapshot } = await import('../../offline/snapshot/verify/verify.ts');
   const { files, temporarySpace = new TemporarySpace(), signal } = dependencies;
   const copies = new UnpackedCopies(files, temporarySpace, signal);
+  using _copies = onRelease(() => copies.clear());
   try {
     const plain = isCompressed ? await copies.open(path) : { files, path };
     const { isSound, digest, mayBeNewFormat, laterRelease } = await verifySnapshot(plain.path, {
@@ -57,7 +58,8 @@ async function verdictOn(
         isUnchecked: true,
       };
     return { problem: isSound ? '' : 'damaged' };
-  } catch (error) {
+  } catch (thrown) {
+    const error = workError(thrown);
     dependencies.signal?.throwIfAborted();
     const bug = bugBehind(error);
     if (bug) return { problem: `unreadable: ${bugText(bug)}`, isUnchecked: true };
@@ -65,7 +67,5 @@ async function verdictOn(
       problem: `${error instanceof FileError ? 'unreadable' : 'damaged'}: ${messageOf(error)}`,
       isUnchecked: error instanceof TemporaryFileError,
     };
-  } finally {
-    copies.clear();
   }
 }

@@ -120,6 +120,10 @@ export class PartFile {
     this.#files.removeTree(this.#partPath);
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.discard();
+  }
+
   #open(): File {
     if (this.#file === undefined) throw new Error(`${this.#partPath} is closed`);
     return this.#file;

@@ -1,3 +1,4 @@
+import { DAY_MS } from '../../base/day.ts';
 import { groupBy } from '../../base/index.ts';
 import type { BackupFile } from './files.ts';
 
@@ -9,8 +10,6 @@ export interface Retention {
 }
 
 export const hasRules = ({ last, daily, weekly }: Retention): boolean => Math.max(last, daily, weekly) > 0;
-
-const DAY_MS = 86_400_000;
 
 const dayOf = ({ savedAt }: BackupFile): number => Math.floor(savedAt.getTime() / DAY_MS);
 /** Weeks begin on Monday, and the first day of the epoch was a Thursday. */

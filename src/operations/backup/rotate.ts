@@ -1,5 +1,5 @@
 import { bugBehind } from '../../base/bugs.ts';
-import { type FileSystem, isMissingFile, messageOf } from '../../base/index.ts';
+import { type FileSystem, isMissingFile, messageOf, type Warning, warning } from '../../base/index.ts';
 import { BackupError, bugText } from './errors.ts';
 import type { BackupFile } from './files.ts';
 import type { Histories } from './histories.ts';
@@ -9,7 +9,7 @@ export interface Rotation {
   /** The paths of the older snapshots that were removed. */
   readonly removed: readonly string[];
   /** Warnings to show to the user. */
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Warning[];
 }
 
 /**
@@ -36,7 +36,8 @@ export async function rotate(
       ? `${file.path}: ${bugText(bug)}`
       : `${file.path} is damaged or unreadable${error ? ` (${error.message})` : ''}`;
     if (isIntact) intact.push(file);
-    else if (!isMissingFile(error)) warnings.push(`${problem}: it was not removed, and does not count as a backup`);
+    else if (!isMissingFile(error))
+      warnings.push(warning`${problem}: it was not removed, and does not count as a backup`);
   }
   const removed = outdated([saved, ...intact], keep).map(({ path }) => path);
   for (const path of removed) {
@@ -53,11 +54,13 @@ export async function rotate(
   return { removed, warnings };
 }
 
-function otherHistoryWarnings([latest, ...more]: readonly BackupFile[]): string[] {
+function otherHistoryWarnings([latest, ...more]: readonly BackupFile[]): Warning[] {
   if (latest === undefined) return [];
   const which = more.length === 0 ? latest.path : `${latest.path} and ${more.length} older`;
   return [
-    `backups from a different cluster history are kept (${which}): the cluster was restored or emptied, or shares its ID with another cluster. ` +
-      'Move or delete them when you no longer need them',
+    warning`${
+      `backups from a different cluster history are kept (${which}): the cluster was restored or emptied, or shares its ID with another cluster. ` +
+      'Move or delete them when you no longer need them'
+    }`,
   ];
 }

@@ -1,6 +1,7 @@
 import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
 import { bugBehind } from '../../base/bugs.ts';
+import { DAY_MS } from '../../base/day.ts';
 import { TemporaryFileError, TemporarySpace } from '../../base/files/temporary-space.ts';
 import {
   assert,
@@ -12,6 +13,8 @@ import {
   type FileSystem,
   hint,
   messageOf,
+  warning,
+  workError,
 } from '../../base/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { corruptIds, type Inspector, pickCurrentMember, type SourceMember } from '../cluster/index.ts';
@@ -64,7 +67,7 @@ export interface SavedSnapshot extends Rotation {
 }
 
 /** A .part file that was modified less than this long ago may belong to a running backup. */
-const ABANDONED_AFTER_MS = 86_400_000;
+const ABANDONED_AFTER_MS = DAY_MS;
 /**
  * The minimum time to wait for data before a download counts as stalled. A member sends nothing while it is
  * defragmented, which can take longer than the request timeout.
@@ -161,7 +164,7 @@ export async function saveBackup(dependencies: BackupDependencies, options: Back
   }
   if (!hasRules(keep)) return result;
   const warnings = [...result.warnings, ...packedBackupWarnings(files, directory, clusterId)];
-  if (histories === undefined) return { ...result, warnings: [...warnings, 'no older snapshot was removed'] };
+  if (histories === undefined) return { ...result, warnings: [...warnings, warning`no older snapshot was removed`] };
   const rotation = await rotate(files, histories, { saved, earlier, keep }, dependencies.onRotation);
   return { ...result, removed: rotation.removed, warnings: [...warnings, ...rotation.warnings] };
 }
@@ -188,7 +191,7 @@ async function examine(
     const plain = run.isCompressed ? await copies.open(partPath) : { files, path: partPath };
     const { isSound, note, ...counted } = await verify(plain.files, plain.path, content.revision, signal);
     content = counted;
-    if (note !== undefined) warnings.push(note);
+    if (note !== undefined) warnings.push(warning`${note}`);
     const { histories, history, isGuessed } = await findHistory(dependencies, run, copies, {
       path: partPath,
       isCompressed: run.isCompressed,
@@ -197,9 +200,10 @@ async function examine(
     });
     // A guess only names the file, and never lets the rotation run.
     if (isTrusted && isGuessed && hasRules(run.keep))
-      warnings.push('the snapshot lacks changes that the previous backup has');
+      warnings.push(warning`the snapshot lacks changes that the previous backup has`);
     return { ...named(history), histories: isSound && isTrusted && !isGuessed ? histories : undefined };
-  } catch (error) {
+  } catch (thrown) {
+    const error = workError(thrown);
     if (!(error instanceof TemporaryFileError)) throw error;
     // A new number would be permanent. If it was due, the next run that has room finds the chain broken.
     return { ...named(Math.max(1, ...run.earlier.map(({ history }) => history))), noRoom: error };
@@ -250,14 +254,16 @@ async function verify(
 ): Promise<{ revision: bigint; keys: number; isSound: boolean; note: string | undefined }> {
   const { laterReleaseNote, newFormatText, revisionBounds, snapshotStatus, verifySnapshot, withDatabase } =
     await import('../../offline/snapshot/index.ts');
-  const verification = await verifySnapshot(path, { files, signal }).catch((error: unknown) => {
+  const verification = await verifySnapshot(path, { files, signal }).catch((thrown: unknown) => {
+    const error = workError(thrown);
     throw error instanceof FileError || signal?.aborted || bugBehind(error) ? error : damagedSnapshot(messageOf(error));
   });
   const { isSound, problems, mayBeNewFormat, unchecked = [] } = verification;
   if (!isSound && !mayBeNewFormat) throw damagedSnapshot(problems[0] ?? 'its digest differs');
   const news = unchecked.length > 0 ? `the snapshot was ${laterReleaseNote(verification)}` : undefined;
   const note = isSound ? news : `the snapshot was kept: ${newFormatText(verification)}`;
-  const { revision, liveKeys } = await snapshotStatus(path, { files, signal }).catch((error: unknown) => {
+  const { revision, liveKeys } = await snapshotStatus(path, { files, signal }).catch((thrown: unknown) => {
+    const error = workError(thrown);
     if (isSound || error instanceof FileError || signal?.aborted) throw error;
     return { revision: reported, liveKeys: 0 };
   });

@@ -1,6 +1,6 @@
 import { bugBehind } from '../../base/bugs.ts';
 import type { TemporarySpace } from '../../base/files/temporary-space.ts';
-import { equalBytes, FileError, type FileSystem } from '../../base/index.ts';
+import { equalBytes, FileError, type FileSystem, workError } from '../../base/index.ts';
 import type { Spool } from '../../offline/snapshot/index.ts';
 import { TrailingDigest } from '../../offline/snapshot/source/digest.ts';
 
@@ -69,7 +69,8 @@ export class UnpackedCopies {
         digest.update(chunk);
         yield chunk;
       }
-    } catch (error) {
+    } catch (thrown) {
+      const error = workError(thrown);
       if (!(error instanceof FileError || this.#signal?.aborted || bugBehind(error))) this.#intact.set(path, false);
       throw error;
     }

@@ -1,6 +1,6 @@
 /** Finds out whether a cluster has keys of the v2 API, which are in no snapshot. */
 import { type JsonValue, parseJson } from '../../base/parse-json.ts';
-import { attempt, messageOf, quote } from '../../base/index.ts';
+import { attempt, messageOf, quote, type Warning, warning } from '../../base/index.ts';
 import { objectsAt, textAt } from '../../ecosystem/kubernetes/fields.ts';
 import type { Inspector } from '../cluster/index.ts';
 
@@ -21,25 +21,26 @@ const CONSEQUENCE = 'A snapshot has no v2 keys, so a restore loses them';
  * Returns a warning if the member serves v2 keys, or may do so. The requests are not quorum reads, so they add no v2
  * request to the Raft log. The v2 API does not list hidden keys, whose names begin with `_`.
  */
-export async function v2KeysWarnings(source: V2Source): Promise<string[]> {
+export async function v2KeysWarnings(source: V2Source): Promise<Warning[]> {
   // etcd 3.6 has removed the v2 API.
   if (source.version !== undefined && !/^3\.[0-5]\./.test(source.version)) return [];
   const directories = ['/'];
   for (const [at, directory] of directories.entries()) {
-    if (at === MAX_DIRECTORIES) return [warning(`v2 directories, such as ${quote(directory)}`, source)];
+    if (at === MAX_DIRECTORIES) return [foundWarning(`v2 directories, such as ${quote(directory)}`, source)];
     const listing = await list(source, directory);
-    if (typeof listing === 'string') return [`could not check for keys of the v2 API: ${listing}. ${CONSEQUENCE}`];
+    if (typeof listing === 'string')
+      return [warning`could not check for keys of the v2 API: ${listing}. ${CONSEQUENCE}`];
     for (const node of objectsAt(listing, 'node', 'nodes')) {
       const key = textAt(node, 'key');
-      if (node['dir'] !== true) return [warning(`keys of the v2 API, such as ${quote(key)}`, source)];
+      if (node['dir'] !== true) return [foundWarning(`keys of the v2 API, such as ${quote(key)}`, source)];
       directories.push(key);
     }
   }
   return [];
 }
 
-const warning = (what: string, { endpoint }: V2Source): string =>
-  `the cluster has ${what}. ${CONSEQUENCE}: also save the answer to /v2/keys/?recursive=true of ${endpoint}`;
+const foundWarning = (what: string, { endpoint }: V2Source): Warning =>
+  warning`the cluster has ${what}. ${CONSEQUENCE}: also save the answer to /v2/keys/?recursive=true of ${endpoint}`;
 
 /** Returns the listing of a directory, undefined if there is none, or the reason why that is not known. */
 async function list(source: V2Source, directory: string): Promise<Exclude<JsonValue, string> | string | undefined> {

@@ -1,4 +1,4 @@
-import { childController, sleep } from '../../base/index.ts';
+import { childController, sleep, type Warning, warning } from '../../base/index.ts';
 import { formatId } from '../../base/etcd/member-ids.ts';
 import { type Client, ClientError } from '../../client/index.ts';
 import type { ResponseHeader } from '../../protocol/wire/index.ts';
@@ -37,7 +37,7 @@ export interface SourceMember {
   /** Undefined if the user may not read the member's status. */
   readonly status: MemberStatus | undefined;
   /** Warnings to show to the user. Never empty if `isCurrent` is false. */
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Warning[];
 }
 
 interface SourceOptions {
@@ -69,21 +69,21 @@ export async function pickCurrentMember(access: ClusterAccess, options: SourceOp
   if (newest === undefined) throw noAnswer(results.filter((result) => result instanceof ClientError));
   const warnings = answers
     .filter((probe) => !probes.includes(probe))
-    .map(({ endpoint }) => `${endpoint} belongs to another cluster and is not used`);
+    .map(({ endpoint }) => warning`${endpoint} belongs to another cluster and is not used`);
   let current = probes.filter(isCurrent);
   if (current.length === 0 && options.discover !== false) current = await discoverCurrent(access, newest, options);
   const highest = await highestRevision(access, current, probes, options, warnings);
   const complete = await firstComplete(access, current, highest, options, warnings);
   const picked = complete ?? newest;
   if (!probes.includes(picked) && !probes.some(isCurrent))
-    warnings.push(`${newest.endpoint} is not used: ${newest.doubt}`);
+    warnings.push(warning`${newest.endpoint} is not used: ${String(newest.doubt)}`);
   const { endpoint, client, header, status, doubt } = picked;
   const isAlone = access.endpoints.length > 1 && answers.length === 1 && answers.includes(picked);
-  if (doubt !== undefined) warnings.push(`${endpoint} may lack recent writes: ${doubt}`);
-  else if (isAlone) warnings.push(`only ${endpoint} answered: its data was not compared with another member's`);
+  if (doubt !== undefined) warnings.push(warning`${endpoint} may lack recent writes: ${doubt}`);
+  else if (isAlone) warnings.push(warning`only ${endpoint} answered: its data was not compared with another member's`);
   // Warn about any CORRUPT alarm, because the alarm does not always name the member whose data is wrong.
   const hasCorruptAlarm = corruptIds(status).length > 0;
-  if (hasCorruptAlarm) warnings.push(`the cluster has a CORRUPT alarm: the data of ${endpoint} may be wrong`);
+  if (hasCorruptAlarm) warnings.push(warning`the cluster has a CORRUPT alarm: the data of ${endpoint} may be wrong`);
   const hasRejectedOthers = complete === undefined && current.length > 0;
   const isUnconfirmed = hasCorruptAlarm || (doubt !== undefined && !picked.isDoubtUsual);
   return {
@@ -179,7 +179,7 @@ async function highestRevision(
   current: readonly Probe[],
   probes: readonly Probe[],
   options: SourceOptions,
-  warnings: string[],
+  warnings: Warning[],
 ): Promise<bigint> {
   const [highest] = current.toSorted(byRevision).map(revisionOf);
   if (highest === undefined) return 0n;
@@ -191,7 +191,7 @@ async function highestRevision(
     const latest = probe.status?.leader === 0n ? await probeAddress(access, probe.endpoint, options) : probe;
     if (!isProbe(latest) || isCurrent(latest) || latest.status?.leader !== 0n) return revisionOf(probe);
     warnings.push(
-      `${probe.endpoint} is at revision ${revisionOf(probe)}, which is later than ${highest}, but has no leader and is not used`,
+      warning`${probe.endpoint} is at revision ${revisionOf(probe)}, which is later than ${highest}, but has no leader and is not used`,
     );
   }
   return highest;
@@ -206,7 +206,7 @@ async function firstComplete(
   current: readonly Probe[],
   highest: bigint,
   options: SourceOptions,
-  warnings: string[],
+  warnings: Warning[],
 ): Promise<Probe | undefined> {
   const complete: Probe[] = [];
   for (const first of current) {
@@ -215,7 +215,7 @@ async function firstComplete(
     if (revisionOf(probe) >= highest) complete.push(probe);
     else {
       warnings.push(
-        `the data of the members differ: ${probe.endpoint} is at revision ${revisionOf(probe)}, not ${highest}, and is not used`,
+        warning`the data of the members differ: ${probe.endpoint} is at revision ${revisionOf(probe)}, not ${highest}, and is not used`,
       );
     }
   }

@@ -133,7 +133,7 @@ export async function planImport(
   const report = reportOf(findings, options);
   const planned = changesOf(entries, findings, options);
   const refusal = refusalOf(report, options);
-  for (const warning of warnings) onWarning(warning);
+  for (const each of warnings) onWarning(each);
   const { withSlashes = 'end both with a slash' } = options;
   const writes = {
     names: { renaming, labels: ['--from-prefix', '--to-prefix'] as const, withSlashes },

@@ -1,5 +1,5 @@
 /** The guards for keys that are written back with the ID of the lease that they once had. */
-import { quote } from '../../base/index.ts';
+import { quote, type Warning, warning } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
 import { forEachParallel } from '../keys/index.ts';
 import { type Entry, invalidInput, isLockKey, mayBeRounded } from './format.ts';
@@ -40,7 +40,7 @@ interface GuardedEntries {
   readonly entries: List<Entry>;
   /** The number of keys that are left out because their lease is gone. */
   readonly expired: number;
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Warning[];
 }
 
 /** Leaves out the keys of locks and the keys whose lease is gone, unless the options allow them. */
@@ -81,6 +81,8 @@ function refuseRoundedIds(entries: List<Entry>, expired: List<Entry>): void {
   );
 }
 
-function listed(heading: string, entries: List<Entry>): string[] {
-  return entries.length === 0 ? [] : [new Tally(entries.map(({ key }) => key)).lines(heading).join('\n')];
+function listed(heading: string, entries: List<Entry>): Warning[] {
+  if (entries.length === 0) return [];
+  const lines = new Tally(entries.map(({ key }) => key)).lines(heading);
+  return [warning`${lines.join('\n')}`];
 }

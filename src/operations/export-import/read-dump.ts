@@ -12,9 +12,11 @@ import {
   InputLimitError,
   inputLimits,
   latin1,
+  type Message,
   messageOf,
   quote,
   TextError,
+  warning,
 } from '../../base/index.ts';
 import { type Entry, fromBase64, invalidInput, mayBeRounded } from './format.ts';
 
@@ -46,7 +48,7 @@ const AGAIN = 'dump the keys again, or use another copy';
 export async function* readDump(
   input: AsyncIterable<Uint8Array>,
   pairLimit: InputLimit,
-  onWarning?: (text: string) => void,
+  onWarning?: (message: Message) => void,
 ): AsyncGenerator<readonly Entry[], undefined> {
   const splitter = new PairSplitter({ ...pairLimit, name: 'a key-value pair' });
   let count = 0;
@@ -78,7 +80,7 @@ export async function* readDump(
     );
   }
   if (count > 0 && looksDecoded) {
-    onWarning?.('all keys of the dump begin with "/" and may be decoded already, but a dump is read as base64');
+    onWarning?.(warning`all keys of the dump begin with "/" and may be decoded already, but a dump is read as base64`);
   }
 }
 

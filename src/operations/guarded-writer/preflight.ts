@@ -2,7 +2,7 @@
  * Finds out before the first write whether all changes can be written. Its probes are transactions whose writes are in
  * the branch that does not run. The server still checks that branch for permissions, size and the quota.
  */
-import { NO_BYTES } from '../../base/index.ts';
+import { NO_BYTES, warning, type Warning } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
 import { Compare_CompareTarget, type Init, type TxnRequest } from '../../protocol/wire/index.ts';
 import { type MetricsDependencies, surveyingOnce, takesReadingTxns } from '../cluster/index.ts';
@@ -12,7 +12,7 @@ import { alarmError, checkDemand, Demand, isNoSpace, type Space } from './space.
 import type { Connection } from './store.ts';
 
 export interface PreflightDependencies extends MetricsDependencies {
-  readonly onWarning: (text: string) => void;
+  readonly onWarning: (warning: Warning) => void;
 }
 
 interface PreflightOptions {
@@ -48,10 +48,10 @@ export async function preflight(
   }
   // The space comes first, because the probes could raise the alarm.
   const space = await checkDemand(deps, store, demand, options.isDryRun);
-  for (const warning of space.warnings) deps.onWarning(warning);
+  for (const each of space.warnings) deps.onWarning(each);
   if (options.isDryRun && changes.length > 0 && !(await takesReadingTxns(deps, store))) {
     deps.onWarning(
-      'permissions and request sizes were not checked, because the check could raise NOSPACE on this etcd',
+      warning`permissions and request sizes were not checked, because the check could raise NOSPACE on this etcd`,
     );
     return space;
   }

@@ -3,7 +3,7 @@
  * raises NOSPACE, which stops all clients. The usual cure is a compaction, but that removes the history from which a
  * rollback takes its values.
  */
-import { cause, formatSize, hint, type Message } from '../../base/index.ts';
+import { cause, formatSize, hint, type Message, type Warning, warning } from '../../base/index.ts';
 import { failedWith } from '../../client/index.ts';
 import { type MemberStatus, type MetricsDependencies, readStatuses, withAlarms } from '../cluster/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
@@ -25,7 +25,7 @@ const SMALL_BYTES = 64 * 1024;
 export interface Space {
   /** The bytes that are left under the quota of the fullest member, or Infinity if that is not known. */
   readonly roomBytes: number;
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Warning[];
 }
 
 /** The changes do not fit under the quota. */
@@ -128,6 +128,6 @@ export async function checkDemand(
   }
   const isKnown = statuses.length > 0 && statuses.every(({ dbSizeQuota }) => dbSizeQuota !== undefined);
   if (isOnlyCheck && statuses[0] && (await isAlarmed(store, statuses[0]))) throw alarmError(isKnown);
-  const warning = `the quota could not be read, so it is unknown whether the database has room for ${formatSize(Math.ceil(stored))}`;
-  return { roomBytes, warnings: isKnown || cost < SMALL_BYTES ? [] : [warning] };
+  const unknown = warning`the quota could not be read, so it is unknown whether the database has room for ${formatSize(Math.ceil(stored))}`;
+  return { roomBytes, warnings: isKnown || cost < SMALL_BYTES ? [] : [unknown] };
 }

@@ -1,4 +1,4 @@
-import { groupBy, latin1, NO_BYTES } from '../../base/index.ts';
+import { groupBy, latin1, NO_BYTES, type Warning } from '../../base/index.ts';
 import { collectGarbage } from '../../base/process/garbage.ts';
 import { List } from '../../base/list.ts';
 import { memorySpool, type Spool } from '../../base/files/spool.ts';
@@ -39,7 +39,7 @@ export interface KeyHistory {
   readonly omitsMore?: boolean | undefined;
   /** 0 if the history is complete from `fromRevision` on. */
   readonly compactRevision: bigint;
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Warning[];
 }
 
 const revisionOf = ({ kv }: Event): bigint => kv?.mod_revision ?? 0n;

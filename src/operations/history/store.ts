@@ -1,4 +1,4 @@
-import type { KeyRange } from '../../base/index.ts';
+import type { KeyRange, Warning } from '../../base/index.ts';
 import type { CallBounds, Client } from '../../client/index.ts';
 import { type PageSize, readPages, usualSize } from '../../client/pages/pages.ts';
 import type { KeyValue, ResponseHeader } from '../../protocol/wire/index.ts';
@@ -20,7 +20,7 @@ export interface Store {
   readonly versionOf: (memberId: bigint) => string | undefined;
   /** The size of the member's database without its free pages. Undefined if the user may not read the status. */
   readonly usedBytes: number | undefined;
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Warning[];
   readonly requestTimeoutMs: number;
   readonly bounds: () => CallBounds;
   /** Reads from a member that has reached `revision`. */
@@ -36,8 +36,10 @@ export interface Store {
 /** @throws ClientError without a quorum, or if the user may not read the range */
 export async function connectCurrent(access: ClusterAccess, range: KeyRange, signal?: AbortSignal): Promise<Store> {
   const { key } = range;
-  const warnings: string[] = [];
-  const onWarning = (text: string): void => void (warnings.includes(text) || warnings.push(text));
+  const warnings: Warning[] = [];
+  const onWarning = (each: Warning): void => {
+    if (!warnings.some(({ text }) => text === each.text)) warnings.push(each);
+  };
   const reader = await KeyReader.open({ access, signal, onWarning }, key);
   const { status } = await reader.requireLinearizable(key);
   reader.source.warnings.forEach(onWarning);
@@ -62,7 +64,7 @@ function storeOf(
   reader: KeyReader,
   access: ClusterAccess,
   status: MemberStatus | undefined,
-  warnings: readonly string[],
+  warnings: readonly Warning[],
 ): Omit<Store, 'latest'> {
   const { client, header } = reader.source;
   async function* pagesAt(range: KeyRange, revision: bigint, maxKeys?: number): AsyncGenerator<readonly KeyValue[]> {

@@ -1,24 +1,17 @@
-import { childController, Deadline, etcdctl, hint } from '../../base/index.ts';
+import { childController, Deadline, etcdctl, hint, sleep, type Warning } from '../../base/index.ts';
 import { formatId } from '../../base/etcd/member-ids.ts';
 import type { CallBounds, Client } from '../../client/index.ts';
 import { isFutureRevision, type ReadRange, retriedPage } from '../../client/pages/pages.ts';
 import type { Init, RangeRequest, ResponseHeader } from '../../protocol/wire/index.ts';
 import type { PackedKeyValues, PackedRange } from '../../protocol/wire/packed-range.ts';
-import {
-  corruptIds,
-  isTransient,
-  pickCurrentMember,
-  proveCurrent,
-  sleep,
-  type SourceMember,
-} from '../cluster/index.ts';
+import { corruptIds, isTransient, pickCurrentMember, proveCurrent, type SourceMember } from '../cluster/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { OperationError } from '../../base/operation-error.ts';
 
 export interface ReadDependencies {
   readonly access: ClusterAccess;
   readonly signal?: AbortSignal | undefined;
-  readonly onWarning: (text: string) => void;
+  readonly onWarning: (warning: Warning) => void;
   readonly onProgress?: (done: number, total: number) => void;
 }
 
@@ -35,7 +28,7 @@ const OVERDUE_MS = 1000;
 const notCurrent = ({ warnings }: SourceMember): OperationError =>
   new OperationError('not-current', 'no member is known to have the latest data', {
     details: [
-      ...warnings,
+      ...warnings.map(({ text }) => text),
       hint`--consistency=s reads a member's data even if it is out of date; to see the cause: ${etcdctl`doctor`}`,
     ],
   });
@@ -159,7 +152,7 @@ export class KeyReader {
     const member = await this.#pick();
     // A member without a quorum is acceptable, as long as the headers of its answers show that it lacks no data.
     if (member.isCurrent || !this.source.isCurrent)
-      member.warnings.forEach((text) => this.#dependencies.onWarning(text));
+      for (const each of member.warnings) this.#dependencies.onWarning(each);
     else if (member.hasRejectedOthers || corruptIds(member.status).length > 0) throw notCurrent(member);
     return member;
   }
@@ -260,7 +253,7 @@ export async function openKeyReader(
   const reader = await KeyReader.open(dependencies, key);
   const { isCurrent, warnings } = reader.source;
   if (!isCurrent && !allowStale) throw notCurrent(reader.source);
-  for (const warning of warnings) dependencies.onWarning(warning);
+  for (const each of warnings) dependencies.onWarning(each);
   return reader;
 }
 
@@ -272,11 +265,11 @@ export async function openKeyReader(
 export async function connectToCurrent(
   access: ClusterAccess,
   key: Uint8Array,
-  onWarning: (text: string) => void,
+  onWarning: (warning: Warning) => void,
 ): Promise<Client> {
   if (access.endpoints.length === 1) return access.client();
   const { client, isCurrent, hasRejectedOthers, warnings } = await pickCurrentMember(access, { key, discover: false });
   if (!isCurrent && !hasRejectedOthers) return access.client();
-  for (const warning of warnings) onWarning(warning);
+  for (const each of warnings) onWarning(each);
   return client;
 }

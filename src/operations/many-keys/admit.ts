@@ -1,4 +1,4 @@
-import { advice, type Advice, type Detail, hint, latin1, printable } from '../../base/index.ts';
+import { advice, type Advice, explained, hint, latin1, type Message, printable, warning } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { isLockKey } from '../export-import/format.ts';
@@ -28,7 +28,7 @@ export interface User {
 }
 
 export interface AdmitDependencies {
-  readonly onWarning: (text: string, details?: readonly Detail[]) => void;
+  readonly onWarning: (message: Message) => void;
   /** Without a user, everything that needs a confirmation is refused. */
   readonly user?: User | undefined;
 }
@@ -95,7 +95,7 @@ export async function admitWrites(
     guarded = await guardObjects(await objects.store(), changes, options, origin);
     const renaming = 'reason' in names ? undefined : names.renaming;
     const misplaced = origin ? undefined : await misplacedObjects(changes, renaming, options);
-    if (misplaced !== undefined) onWarning(misplaced);
+    if (misplaced !== undefined) onWarning(warning`${misplaced}`);
     misplacesObjects = misplaced !== undefined;
     movesObjects = objects.changesKeys === true;
   }
@@ -128,8 +128,8 @@ export function writingOrder(
   { ordered, warnings, deletions }: GuardedObjects,
 ): (key: Uint8Array) => bigint | undefined {
   for (const { key, problem } of deletions?.objects ?? [])
-    if (problem === 'terminating') onWarning(`Kubernetes will delete ${printable(key)}, which is terminating`);
-  for (const warning of warnings) onWarning(warning);
+    if (problem === 'terminating') onWarning(warning`Kubernetes will delete ${printable(key)}, which is terminating`);
+  for (const each of warnings) onWarning(each);
   const ranks = new Map(Array.from(ordered, ({ key }, rank) => [latin1(key), BigInt(rank)]));
   return (key) => ranks.get(latin1(key));
 }
@@ -147,6 +147,6 @@ function checkFolders({ user, onWarning }: AdmitDependencies, names: Names, opti
       details: [...lines.slice(1), ...hints, hint`to use the prefixes as you typed them, add --allow-partial-names`],
     });
   }
-  onWarning(lines[0] ?? '', [...lines.slice(1), ...hints]);
+  onWarning(explained(warning`${lines[0] ?? ''}`, [...lines.slice(1), ...hints]));
   return isOpen;
 }

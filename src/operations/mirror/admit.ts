@@ -19,7 +19,7 @@ export async function admitMirror(deps: MirrorDependencies, mirror: Mirror, opti
   const spool = new Spool(deps.spool);
   async function admit(writes: Omit<Parameters<typeof admitWrites>[1], 'locks'>): Promise<void> {
     const admission = await admitWrites(deps, { ...writes, locks }, options);
-    for (const warning of admission.objects?.warnings ?? []) deps.onWarning(warning);
+    for (const each of admission.objects?.warnings ?? []) deps.onWarning(each);
     await admission.confirm();
   }
   try {

@@ -1,4 +1,4 @@
-import { compareBytes, equalBytes, rawText } from '../../base/index.ts';
+import { compareBytes, equalBytes, rawText, warning } from '../../base/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import { isLockKey } from '../export-import/index.ts';
 import { Tally } from '../guarded-writer/index.ts';
@@ -30,7 +30,7 @@ export const isLock = ({ original }: Pair): boolean =>
   original !== undefined && isLockKey(original.key, original.lease);
 
 export function warnAboutLocks({ onWarning }: Mirror, locks: Tally): void {
-  if (locks.count > 0) onWarning(locks.lines('keys of locks or elections are left out').join('\n'));
+  if (locks.count > 0) onWarning(warning`${locks.lines('keys of locks or elections are left out').join('\n')}`);
 }
 
 /** Throws if a key of the destination must not be replaced or deleted. */

@@ -2,7 +2,7 @@
  * What a mirror does if the source is compacted. It never passes on the client's advice to use a later `--rev`, because
  * that flag skips the first copy.
  */
-import { hint, quote } from '../../base/index.ts';
+import { hint, quote, warning, type Warning } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { isCompacted } from '../../client/pages/pages.ts';
 import { SideError } from './side.ts';
@@ -46,8 +46,8 @@ export const changesCompacted = (message: string): OperationError =>
   });
 
 /** The warning of a mirror without a checkpoint that the user starts at the compacted revision of an older release. */
-export const deletionsCompacted = (revision: bigint): string =>
-  `the source is compacted at revision ${revision}, and may have dropped the deletions of that revision; keys that it has deleted then stay at the destination`;
+export const deletionsCompacted = (revision: bigint): Warning =>
+  warning`the source is compacted at revision ${revision}, and may have dropped the deletions of that revision; keys that it has deleted then stay at the destination`;
 
 /** The error of a first copy that would have to delete keys, but cannot tell a compaction from a restore. */
 export const compactedOrRestored = (missingKey: Uint8Array): OperationError =>

@@ -1,5 +1,5 @@
 /** The first copy of a mirror without a checkpoint. It is finished even if the source is compacted meanwhile. */
-import { quote } from '../../base/index.ts';
+import { explained, quote, warning } from '../../base/index.ts';
 import { Spool, type SpoolOptions } from '../../base/files/spool.ts';
 import { type Packing, SpooledList } from '../../base/files/spooled-list.ts';
 import { keyAfter } from '../../client/pages/pages.ts';
@@ -110,9 +110,10 @@ export class FirstCopy {
       .catch((error: unknown) => (error instanceof SideError ? 0n : Promise.reject(error)));
     const others = Number(count) - (this.#copied.length - this.#locks.count);
     if (others <= 0) return;
-    const text = `keys at the destination that the source does not have: ${others}. Without a checkpoint, the mirror leaves deleted keys behind`;
+    const found = warning`keys at the destination that the source does not have: ${others}. Without a checkpoint, the mirror leaves deleted keys behind`;
     // Without a prefix, the other keys may be anybody's.
-    onWarning(text, destination.prefix.length > 0 || this.#mirror.source.prefix.length === 0 ? [RESYNC_HINT] : []);
+    const hasOwnKeys = destination.prefix.length > 0 || this.#mirror.source.prefix.length === 0;
+    onWarning(explained(found, hasOwnKeys ? [RESYNC_HINT] : []));
   }
 
   close(): void {

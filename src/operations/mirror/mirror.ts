@@ -1,5 +1,5 @@
 import { notLocked } from '../../base/files/file-lock.ts';
-import { prefixRange } from '../../base/index.ts';
+import { explained, prefixRange, warning } from '../../base/index.ts';
 import { isCompacted } from '../../client/pages/pages.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { BacklogSpace } from '../backlog/backlog.ts';
@@ -53,7 +53,7 @@ interface Following {
 async function follow(mirror: Mirror, startRevision: bigint, following: Following = {}): Promise<never> {
   const { copy, attempt = 1, isGiven = false } = following;
   let canCatchUp = attempt < MAX_ATTEMPTS;
-  const warn = (revision: bigint): void => mirror.onWarning(deletionsCompacted(revision), [RESYNC_HINT]);
+  const warn = (revision: bigint): void => mirror.onWarning(explained(deletionsCompacted(revision), [RESYNC_HINT]));
   const options = { checksStart: true, onCompactedStart: isGiven ? warn : undefined, tracksProgress: true };
   const updates = watchSource(mirror, startRevision, options);
   for await (const update of receiveAhead(updates, mirror.backlogSpace, mirror.onWarning)) {
@@ -98,9 +98,9 @@ async function runWithCheckpoint(
     for (;;) {
       const failure = await runSession().catch(throwUnlessTemporary);
       if (!failure) continue;
-      const warning = `a request to the ${failure.side} failed, still trying: ${failure.cause.summary()}`;
-      if (warning !== lastWarning) onWarning(warning);
-      lastWarning = warning;
+      const outage = warning`a request to the ${failure.side} failed, still trying: ${failure.cause.summary()}`;
+      if (outage.text !== lastWarning) onWarning(outage);
+      lastWarning = outage.text;
       await sleep(RETRY_MS);
     }
   } finally {

@@ -1,5 +1,5 @@
 /** Checks that a copy fits under the destination's quota, because a write beyond it would stop all clients there. */
-import { hint } from '../../base/index.ts';
+import { hint, warning } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { MAX_TXN_BYTES, MAX_TXN_OPS } from '../guarded-writer/batches.ts';
 import { checkDemand, Demand, NoSpaceError, type Space } from '../guarded-writer/space.ts';
@@ -28,7 +28,7 @@ export async function checkRoom(
   }
   const space = await spaceFor(mirror, demand);
   if (space instanceof NoSpaceError) throw noSpaceError(space);
-  if (!mirror.isPlain) for (const warning of space.warnings) mirror.onWarning(`at the destination, ${warning}`);
+  if (!mirror.isPlain) for (const { text } of space.warnings) mirror.onWarning(warning`at the destination, ${text}`);
 }
 
 async function fitsWholeSource(mirror: Mirror): Promise<boolean> {

@@ -1,4 +1,4 @@
-import { Deadline, etcdctl, hexOf, hint, quote, rawText } from '../../base/index.ts';
+import { Deadline, etcdctl, hexOf, hint, type Message, quote, rawText, warning } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { PastReader, storeOn } from '../history/index.ts';
@@ -61,7 +61,7 @@ export class Session {
    * false if `align` must first make the destination equal to the source.
    * @throws OperationError `invalid-checkpoint`, `not-empty`, `history-changed`
    */
-  async check(resync: boolean, onWarning: (text: string) => void): Promise<boolean> {
+  async check(resync: boolean, onWarning: (message: Message) => void): Promise<boolean> {
     const mirror = this.#mirror;
     // Even with `resync`, a checkpoint file that belongs to a mirror of other prefixes is not overwritten.
     const checkpoint = this.#file.read(resync ? this.#prefixes() : this.#identity());
@@ -85,7 +85,8 @@ export class Session {
       if (setback(checkpoint[side], this.#seen[side])) this.#seen[side] = await observe(mirror[side], checkpoint[side]);
     const evidence = findSetback(checkpoint, this.#seen);
     if (isEmpty) {
-      if (evidence !== undefined) onWarning(`${evidence}; the destination is empty, so all keys are copied again`);
+      if (evidence !== undefined)
+        onWarning(warning`${evidence}; the destination is empty, so all keys are copied again`);
       return false;
     }
     if (evidence !== undefined) throw historyChanged(evidence);

@@ -1,4 +1,4 @@
-import { rawText } from '../../base/index.ts';
+import { rawText, warning } from '../../base/index.ts';
 import type { WatchApi, WatchUpdate } from '../../client/index.ts';
 import { type Event, Event_EventType } from '../../protocol/wire/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
@@ -41,7 +41,7 @@ export async function* watchSource(
       if (isConfirmation && isBehind(update, source.revision)) {
         if (reopenings++ < MAX_REOPENINGS) return sleep(reopenings * REOPEN_MS).then(() => true);
         const behind = `at revision ${update.header?.revision}, not ${source.revision}`;
-        onWarning(`the mirror watches a source member that is ${behind}: nothing is copied until it catches up`);
+        onWarning(warning`the mirror watches a source member that is ${behind}: nothing is copied until it catches up`);
       }
       if (isConfirmation) continue;
       yield update;

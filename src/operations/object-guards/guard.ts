@@ -1,4 +1,4 @@
-import { hint, printable } from '../../base/index.ts';
+import { hint, printable, type Warning } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { parseRegistryKey, textAt, whyUnreadable } from '../../ecosystem/kubernetes/index.ts';
@@ -19,7 +19,7 @@ export interface GuardedObjects {
   /** The changes, in the order in which they have to be written. */
   readonly ordered: List<Change>;
   readonly hasObjects: boolean;
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Warning[];
   readonly deletions: Deletions | undefined;
 }
 

@@ -2,7 +2,7 @@
  * Kubernetes erases a volume with the reclaim policy Delete or Recycle as soon as it sees that the volume's claim is
  * gone. So a write of several keys must keep every such volume together with its claim, even between two transactions.
  */
-import { hint, latin1, printable } from '../../base/index.ts';
+import { hint, latin1, printable, type Warning, warning } from '../../base/index.ts';
 import { pushAll } from '../../base/long-lists.ts';
 import type { List } from '../../base/list.ts';
 import { valueAt } from '../../ecosystem/kubernetes/fields.ts';
@@ -40,7 +40,7 @@ export async function protectVolumes(
   store: Store,
   changes: List<Change>,
   { allowVolumeDeletion, isWholeRegistry = false, encryption }: VolumeOptions,
-): Promise<{ ordered: List<Change>; hasObjects: boolean; warnings: string[] }> {
+): Promise<{ ordered: List<Change>; hasObjects: boolean; warnings: Warning[] }> {
   const roots = await objectRoots(changes, encryption);
   if (roots.size === 0) return { ordered: writesFirst(changes), hasObjects: false, warnings: [] };
   const phases = new Map<string, bigint>();
@@ -71,7 +71,8 @@ export async function protectVolumes(
   // Namespaces and owners are usually older than the objects that depend on them.
   const ordered = writesFirst(changes.sortedByInt64(({ createRevision }) => createRevision)).sortedByInt64(phaseOf);
   const advice = 'stop kube-controller-manager until all keys are written: it deletes objects whose owner is missing';
-  return { ordered, hasObjects: true, warnings: changes.length > 1 ? [...risks, advice] : risks };
+  const texts = changes.length > 1 ? [...risks, advice] : risks;
+  return { ordered, hasObjects: true, warnings: texts.map((text) => warning`${text}`) };
 }
 
 const writesFirst = (changes: List<Change>): List<Change> => changes.sortedByInt64(({ value }) => (value ? 0n : 1n));

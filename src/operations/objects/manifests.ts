@@ -1,5 +1,14 @@
 import type { JsonObject } from '../../base/parse-json.ts';
-import { groupBy, type KeyRange, nextTurn, prefixRange, printable, utf8Encode } from '../../base/index.ts';
+import {
+  groupBy,
+  type KeyRange,
+  type Message,
+  nextTurn,
+  prefixRange,
+  printable,
+  utf8Encode,
+  warning,
+} from '../../base/index.ts';
 import { collectGarbage } from '../../base/process/garbage.ts';
 import { ClientError } from '../../client/index.ts';
 import { StatusCode } from '../../protocol/grpc/index.ts';
@@ -64,7 +73,7 @@ export interface Manifests<Item> {
   readonly objects: readonly Item[];
   readonly omitted: readonly Omission[];
   /** Each warning stands once, after the keys that it concerns. */
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Message[];
   /** Whether applying the objects resets the binding of existing volumes. */
   readonly rebindsVolumes: boolean;
   /** The release that the manifests are for. */
@@ -139,7 +148,7 @@ export async function buildManifests<Item>(
   return {
     objects,
     omitted,
-    warnings: warningLines(warnings),
+    warnings: warningLines(warnings).map((text) => warning`${text}`),
     rebindsVolumes,
     release,
     unknownFields: warningLines(notices),

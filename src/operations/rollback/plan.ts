@@ -7,6 +7,7 @@ import {
   latin1,
   maxInt64,
   prefixRange,
+  type Warning,
 } from '../../base/index.ts';
 import type { List } from '../../base/list.ts';
 import { memorySpool, type Spool } from '../../base/files/spool.ts';
@@ -68,7 +69,7 @@ export interface RollbackPlan {
    * requested, and that key exists neither now nor in the target state.
    */
   readonly keysUnderPrefix: readonly Uint8Array[];
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Warning[];
 }
 
 interface PlanDependencies extends PastDependencies, Partial<AdmitDependencies> {
@@ -98,9 +99,9 @@ export async function planRollback(
   const lackingLease = new Set<string>();
   const laterRevisions = new Set<bigint>();
   const locks: Skipped[] = [];
-  const doubts: string[] = [];
+  const doubts: Warning[] = [];
   const reader = new PastReader(store, { past, signal });
-  const reading = { reader, spool, onWarning: (text: string) => void doubts.push(text) };
+  const reading = { reader, spool, onWarning: (doubt: Warning) => void doubts.push(doubt) };
   const hasKeys = await eachDifference(reading, range, target, (difference) => {
     const { current, wanted, isModified } = difference;
     const change = plannedChange(difference, keepsValues);

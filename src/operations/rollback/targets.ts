@@ -1,5 +1,5 @@
 /** Finds the keys that differ from the state that a rollback aims at. */
-import { hint, type KeyRange } from '../../base/index.ts';
+import { hint, type KeyRange, warning, type Warning } from '../../base/index.ts';
 import type { Spool } from '../../base/files/spool.ts';
 import { isCompacted } from '../../client/pages/pages.ts';
 import { Event_EventType } from '../../protocol/wire/index.ts';
@@ -50,7 +50,7 @@ export interface Difference {
 interface Reading {
   readonly reader: PastReader;
   readonly spool: Spool;
-  readonly onWarning?: (text: string) => void;
+  readonly onWarning?: (warning: Warning) => void;
 }
 
 /**
@@ -141,7 +141,7 @@ async function eachUndone(
   });
   if (unconfirmed > 0) {
     reading.onWarning?.(
-      `the cluster's history after the snapshot is compacted, so keys that the rollback recreates may have been written and deleted since the snapshot: ${unconfirmed}`,
+      warning`the cluster's history after the snapshot is compacted, so keys that the rollback recreates may have been written and deleted since the snapshot: ${unconfirmed}`,
     );
   }
   return hasKeys;
@@ -204,7 +204,7 @@ async function readEvents(
     // keys that were created and deleted again.
     if (!(error instanceof OperationError) || error.reason !== 'stalled') throw error;
     onWarning?.(
-      'could not confirm that the whole history was read: a key that was created and deleted again may go unnoticed',
+      warning`could not confirm that the whole history was read: a key that was created and deleted again may go unnoticed`,
     );
     return { isExact: false };
   }

@@ -1,4 +1,4 @@
-import { childController, hint, prefixRange } from '../../base/index.ts';
+import { childController, hint, prefixRange, warning } from '../../base/index.ts';
 import { retry } from '../../base/waiting/retry.ts';
 import { isCompacted } from '../../client/pages/pages.ts';
 import type { Database } from '../../offline/snapshot/index.ts';
@@ -167,7 +167,7 @@ export async function measureHistory(dependencies: HistoryDependencies, options:
     'present'
   )
     dependencies.onWarning(
-      "the gRPC proxy's namespace does not apply to the history, which has all keys under their full names",
+      warning`the gRPC proxy's namespace does not apply to the history, which has all keys under their full names`,
     );
   // The shared levels cannot be counted in advance, because deleted keys may have other prefixes than the live keys.
   const shared = skipsLevels(options) ? Number.POSITIVE_INFINITY : 0;

@@ -1,4 +1,4 @@
-import type { KeyRange } from '../../base/index.ts';
+import type { KeyRange, Warning } from '../../base/index.ts';
 import { decoderForAny, type EncryptionConfig } from '../../ecosystem/kubernetes/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import { type CounterOptions, WriteCounter } from './counter.ts';
@@ -31,7 +31,7 @@ export interface CountedWrites {
   readonly failure?: Error | undefined;
   /** For how long new writes were counted. */
   readonly elapsedMs?: number;
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Warning[];
 }
 
 export type AddChange = (kv: KeyValue, previous: KeyValue | undefined) => void;

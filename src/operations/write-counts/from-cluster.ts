@@ -1,4 +1,4 @@
-import { sleep } from '../../base/index.ts';
+import { sleep, type Warning } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { type Client, ClientError } from '../../client/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
@@ -78,7 +78,7 @@ export async function countNewWrites(
     if (!isLast && !isRefusal) continue;
     const revisions = { first: start.revision + 1n, last: rounds.next - 1n };
     const { missed, skipped, warnings } = rounds;
-    return { counter, revisions, missed, skipped, elapsedMs, warnings: [...warnings], failure };
+    return { counter, revisions, missed, skipped, elapsedMs, warnings: [...warnings.values()], failure };
   }
 }
 
@@ -86,7 +86,8 @@ export async function countNewWrites(
 class Rounds {
   readonly missed: Revisions[] = [];
   readonly skipped: Revisions[] = [];
-  readonly warnings: Set<string>;
+  /** Each warning by its text, so that it appears only once. */
+  readonly warnings: Map<string, Warning>;
   /** The first revision that is not known to be counted completely. */
   next: bigint;
   /** How many changes of the revision `next` are counted. A round may fail within a transaction. */
@@ -107,7 +108,7 @@ class Rounds {
     this.#store = start;
     this.#clusterId = start.header?.cluster_id;
     this.next = start.revision + 1n;
-    this.warnings = new Set(start.warnings);
+    this.warnings = new Map(start.warnings.map((each) => [each.text, each]));
   }
 
   /** Counts the changes up to now, or returns the failure of a request. @throws OperationError after a restore */
@@ -124,7 +125,7 @@ class Rounds {
       const store = await this.#connect();
       if (store.revision >= this.next - 1n && store.header?.cluster_id === this.#clusterId) {
         this.#store = store;
-        if (isLast) for (const warning of store.warnings) this.warnings.add(warning);
+        if (isLast) for (const each of store.warnings) this.warnings.set(each.text, each);
         if (known === undefined) await this.#skipIfCostly(store);
         return await this.#countUpTo(store);
       }

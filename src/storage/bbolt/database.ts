@@ -1,5 +1,5 @@
 import { nodeFiles } from '../../base/files/node-files.ts';
-import { type File, type FileSystem, readFully } from '../../base/index.ts';
+import { attempt, type File, type FileSystem, readFully } from '../../base/index.ts';
 import { Bucket } from './bucket.ts';
 import { BboltError } from './errors.ts';
 import { MAX_PAGE_COUNT, MAX_PAGE_SIZE, MIN_PAGE_SIZE } from './format.ts';
@@ -57,7 +57,8 @@ export function openDatabase(path: string, files: FileSystem = nodeFiles): Datab
   try {
     return new Database(file);
   } catch (error) {
-    file.close();
+    // A failed close must not hide this error.
+    attempt(() => file.close());
     throw error;
   }
 }
@@ -91,8 +92,8 @@ function attemptMeta(file: File, position: number): MetaAttempt {
 
 function findSecondMeta(file: File): MetaAttempt | undefined {
   for (let pageSize = MIN_PAGE_SIZE; pageSize <= MAX_PAGE_SIZE; pageSize *= 2) {
-    const attempt = attemptMeta(file, pageSize);
-    if (attempt.meta?.pageSize === pageSize) return attempt;
+    const found = attemptMeta(file, pageSize);
+    if (found.meta?.pageSize === pageSize) return found;
   }
   return undefined;
 }

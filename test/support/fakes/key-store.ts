@@ -1,5 +1,6 @@
 /** A one-member cluster in memory, for tests of operations on keys: the server's real key space behind a Client. */
 import { vi } from 'vitest';
+import type { Message } from '../../../src/base/index.ts';
 import { type Client, ClientError, type WatchUpdate } from '../../../src/client/index.ts';
 import { OperationError } from '../../../src/base/operation-error.ts';
 import type { ClusterAccess } from '../../../src/operations/index.ts';
@@ -135,7 +136,7 @@ export class KeyStore {
   reading() {
     return {
       access: this.access,
-      onWarning: vi.fn<(text: string) => void>(),
+      onWarning: vi.fn<(message: Message) => void>(),
       onProgress: vi.fn<(...progress: unknown[]) => void>(),
     };
   }

@@ -84,7 +84,7 @@ export class PrefixHistoryView extends ChangeListView<PastChange> {
 function remarksOn(history: KeyHistory): Line[] {
   const { events, omitted, compactRevision, warnings } = history;
   return [
-    ...warnings.map((warning) => [span(warning, 'yellow')]),
+    ...warnings.map(({ text }) => [span(text, 'yellow')]),
     ...(events.length === 0 ? [[span('No changes.')]] : []),
     ...(omitted > 0 ? [[span(omittedText(history, 'changes'), 'dim')]] : []),
     ...(compactRevision > 0n ? [[span(`The history up to r${compactRevision} is compacted.`, 'dim')]] : []),

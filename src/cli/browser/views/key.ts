@@ -221,7 +221,7 @@ export class HistoryView extends KeyView {
       ];
     };
     return [
-      ...warnings.map((warning) => [span(warning, 'yellow')]),
+      ...warnings.map(({ text }) => [span(text, 'yellow')]),
       ...(this.isHidden ? [HIDDEN] : []),
       ...(events.length === 0 ? [[span('No changes.')]] : []),
       ...[...events].flatMap(eventLines),

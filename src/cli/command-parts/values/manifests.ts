@@ -9,7 +9,6 @@ import {
   printable,
   type PrintedFlags,
   type ShellCommand,
-  warning,
 } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import {
@@ -111,7 +110,7 @@ export function manifestPrinter(
         ),
       );
     const notes = [
-      ...manifests.warnings.map((text) => warning`${text}`),
+      ...manifests.warnings,
       ...omissionLines(manifests),
       ...(place ? await deletedBeforeWarning(source, place, encryption) : []),
     ];

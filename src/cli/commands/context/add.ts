@@ -152,7 +152,7 @@ async function run(context: Context, options: Options): Promise<void> {
     store.releaseCertificates(previous);
     if (fetch !== undefined) store.releaseCertificates(connection);
   }
-  for (const problem of store.warnings) context.report(warning`${problem}`);
+  for (const each of store.warnings) context.report(each);
   if (isProtected && protect === undefined)
     context.inform(`${name} stays protected; to remove the protection, use --protected=false`);
   const hosts = [hostsOf(stored.endpoints ?? [stored.discoverySrv ?? '']), stored.kubePod]

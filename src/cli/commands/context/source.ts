@@ -18,7 +18,9 @@ import { throughPod } from './through-kubectl.ts';
 /** Returns the connection that the ETCDCTL_* variables describe. */
 export function connectionOfVariables({ env }: Context['io']): Connection {
   const { values, warnings } = readEnvironment(env, globalFlags, new Map());
-  const invalid = connectionFlags.find((flag) => warnings.some((text) => text.startsWith(`${variableName(flag)} `)));
+  const invalid = connectionFlags.find((flag) =>
+    warnings.some(({ text }) => text.startsWith(`${variableName(flag)} `)),
+  );
   if (invalid !== undefined) throw commandError(`${variableName(invalid)} has an invalid value`);
   return Object.fromEntries([...values].filter(([name]) => connectionFlags.some((flag) => flag === name)));
 }
@@ -36,7 +38,7 @@ export function connectionOfNode(
   const search = { root: rootOf(node.root || context.io.nodeRoot), member: node.member, acceptsCertificates: true };
   const { connection, definition, distribution, summary, warnings } = localMemberOf(context.io, search, typed);
   context.inform(summary);
-  for (const text of warnings) context.inform(warning`${text}`);
+  for (const each of warnings) context.inform(each);
   if (/\/proc\/\d+\/root\//.test([connection.cacert, connection.cert].join())) {
     context.report(
       warning`the certificates are inside the etcd container, so the context stops working when that etcd process exits`,

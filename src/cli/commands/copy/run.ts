@@ -1,4 +1,4 @@
-import { type Detail, explained, hint, printable, type ShellCommand, warning } from '../../../base/index.ts';
+import { hint, type Message, printable, type ShellCommand, type Warning, warning } from '../../../base/index.ts';
 import { Spool } from '../../../base/files/spool.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import {
@@ -38,8 +38,7 @@ async function copyWith(context: Context, spool: Spool, typed: CopyOptions & Gua
   const { io, print, settings } = context;
   const { isMove, isPrefix, source, target } = options;
   const plan = await readWithProgress(context, (dependencies) => planCopy(dependencies, spool, options));
-  const warn = (text: string, details: readonly Detail[] = []): void =>
-    context.report(explained(warning`${text}`, details));
+  const warn = (message: Message): void => context.report(message);
   if (plan.warning !== undefined) context.report(plan.warning);
   const inspector = createInspector(settings.client);
   const guards = { ...typed, encryption: await readEncryptionConfig(typed.encryptionConfig) };
@@ -48,7 +47,7 @@ async function copyWith(context: Context, spool: Spool, typed: CopyOptions & Gua
     plan,
     guards,
   );
-  for (const text of warningsOf(plan)) warn(text);
+  for (const each of warningsOf(plan)) warn(each);
   if (options.dryRun) {
     for (const line of plan.renaming.examples()) context.inform(line);
     const expected = { added: plan.copies.length - plan.replaced, replaced: plan.replaced };
@@ -83,16 +82,16 @@ const countsOf = (plan: CopyPlan, { added, replaced }: Pick<CopyResult, 'added' 
 const continuation = (options: CopyOptions): ShellCommand =>
   copyCommand(options.isMove || options.ifExists !== 'fail' ? options : { ...options, ifExists: 'skip' });
 
-function warningsOf({ locks, objects, changesRegistry }: CopyPlan): string[] {
-  const warnings: string[] = [];
-  if (locks.count > 0) warnings.push(locks.lines('keys of locks or elections are left alone').join('\n'));
+function warningsOf({ locks, objects, changesRegistry }: CopyPlan): Warning[] {
+  const warnings: Warning[] = [];
+  if (locks.count > 0) warnings.push(warning`${locks.lines('keys of locks or elections are left alone').join('\n')}`);
   if (objects.count > 0) {
     const facts = 'An object has its name inside its value, and encryption binds it to its key';
     const effect = changesRegistry
       ? 'So this does not rename an object: Kubernetes may lose it, or fail to read it and its whole kind'
       : 'So a copy is of use only if it is written back to the same key';
     warnings.push(
-      `Kubernetes objects: ${objects.count}, such as ${printable(objects.first[0] ?? '')}. ${facts}. ${effect}`,
+      warning`Kubernetes objects: ${objects.count}, such as ${printable(objects.first[0] ?? '')}. ${facts}. ${effect}`,
     );
   }
   return warnings;

@@ -1,5 +1,5 @@
 /** `export --compare-context` and `--compare-endpoints`: lists the keys in which another cluster differs. */
-import { prefixRange, quote, warning } from '../../../base/index.ts';
+import { prefixRange, quote } from '../../../base/index.ts';
 import type { KeyChange, LiveKey } from '../../../offline/snapshot/index.ts';
 import type { ClusterAccess } from '../../../operations/index.ts';
 import { type Comparison, compareClusters } from '../../../operations/keys/index.ts';
@@ -19,7 +19,7 @@ export type OtherCluster = { readonly context: string } | { readonly endpoints: 
 async function accessTo(context: Context, other: OtherCluster): Promise<ClusterAccess> {
   if ('endpoints' in other) return clusterAccess(context, other);
   const { context: stored, warnings } = new ContextStore(context.io).read(other.context);
-  for (const text of warnings) context.inform(warning`${text}`);
+  for (const each of warnings) context.inform(each);
   const access = clusterAccess(context, await configOf(context, stored.connection));
   const blame = (error: unknown): never => {
     throw withContextNote(error, stored.name);

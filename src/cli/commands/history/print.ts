@@ -1,5 +1,5 @@
 /** Prints a history in the selected format, with its notes and hints. */
-import { advice, attempt, etcdutl, hint, NO_BYTES, printable, utf8Decode, warning } from '../../../base/index.ts';
+import { advice, attempt, etcdutl, hint, NO_BYTES, printable, utf8Decode } from '../../../base/index.ts';
 import type { List } from '../../../base/list.ts';
 import { type Decoder, decoderFor, isKubernetes } from '../../../ecosystem/kubernetes/index.ts';
 import type { Event, KeyValue } from '../../../protocol/wire/index.ts';
@@ -96,7 +96,7 @@ function withManager(event: Event, decode: Decoder, { isDiff, keysOnly }: Option
 function printNotes(context: Context, { range, selection, fromRevision, path }: Options & Origin, found: Found): void {
   const { header, events, compactRevision, omitted, omitsMore, warnings, isOnlyPrefix, unknownKinds } = found;
   const latest = header?.revision ?? 0n;
-  for (const text of warnings) context.report(warning`${text}`);
+  for (const each of warnings) context.report(each);
   if (selection !== undefined) warnOfUnknownKinds(context, selection, unknownKinds, 'changes');
   if (isOnlyPrefix) context.report(`no key ${printable(range.key)}; add --prefix for the keys that begin with it`);
   else if (fromRevision > latest) context.report(`no versions found: the latest revision is ${latest}`);

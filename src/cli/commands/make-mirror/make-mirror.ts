@@ -1,10 +1,10 @@
-import { type Detail, explained, warning } from '../../../base/index.ts';
+import { type Message, sleep, warning } from '../../../base/index.ts';
 import { type Advice, forOtherCluster, withOtherFlags } from '../../../base/advice/advice.ts';
 import { tryLockFile } from '../../../base/files/file-lock.ts';
 import { callerFiles } from '../../process/sudo.ts';
 import { withoutPassword } from '../../../base/etcd/endpoint-passwords.ts';
 import { type ClientConfig, ClientError, type TlsFiles } from '../../../client/index.ts';
-import { createInspector, type Inspector, sleep } from '../../../operations/cluster/index.ts';
+import { createInspector, type Inspector } from '../../../operations/cluster/index.ts';
 import { type MirrorOptions, runMirror, SideError } from '../../../operations/mirror/index.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { bool, credentialFile, type FlagValues, int64, string, uint } from '../../flags/index.ts';
@@ -151,8 +151,7 @@ async function run(context: Context, options: Options): Promise<void> {
     sleep,
     gatherMs: 100,
     progress,
-    onWarning: (text: string, details: readonly Detail[] = []): void =>
-      context.report(explained(warning`${text}`, details)),
+    onWarning: (message: Message): void => context.report(message),
     user: userOf(context),
   };
   try {

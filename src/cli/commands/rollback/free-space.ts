@@ -1,5 +1,5 @@
 /** `--free-space`: makes room for a rollback, and removes only the history that `--save-first` has saved. */
-import { warning } from '../../../base/index.ts';
+import { type Message, warning } from '../../../base/index.ts';
 import { type Database, liveKeys } from '../../../offline/snapshot/index.ts';
 import { type ResolveEvent, resolveAlarms } from '../../../operations/alarms/index.ts';
 import type { RollbackPlan } from '../../../operations/rollback/index.ts';
@@ -44,7 +44,7 @@ export async function freeSpace(context: Context, plan: RollbackPlan, saved: Sav
   const options = { keep: 0n, maxUsage: 100, isDryRun: false, room };
   const { report, failure } = await resolveAlarms({ ...deps, onProgress }, await clusterMembers(deps.access), options);
   deps.clear();
-  const checking = { ...deps, onWarning: (text: string) => context.report(warning`${text}`) };
+  const checking = { ...deps, onWarning: (message: Message) => context.report(message) };
   const space = report.ok
     ? await preflight(checking, plan.store, plan.changes).catch((error: unknown) => ({ error }))
     : undefined;

@@ -1,13 +1,13 @@
 import { once } from 'node:events';
 import {
-  type Advice,
   asMessage,
   correction,
-  type Detail,
   explained,
   isPresent,
+  type Message,
   printable,
   warning,
+  type Warning,
 } from '../../../base/index.ts';
 import { Spool } from '../../../base/files/spool.ts';
 import { failedWith } from '../../../client/index.ts';
@@ -67,17 +67,16 @@ async function checkSavedValues(
   plan: RollbackPlan,
   saved: Saved,
   signal: AbortSignal,
-): Promise<string[]> {
+): Promise<Warning[]> {
   const { firstUnsavedKey, lacksValue } = await import('../../../operations/backup/safety-copy.ts');
   const key = await firstUnsavedKey(saved.database, options.range, inKeyOrder(plan.changes), signal);
   const skipsForFile =
     !saved.isNew && options.undoRev.length === 0 && plan.skipped.some(({ reason }) => reason === 'modified');
-  const skipping =
-    'keys that were written after the existing snapshot are skipped; to roll them back, give --save-first=NEW_FILE';
+  const skipping = warning`keys that were written after the existing snapshot are skipped; to roll them back, give --save-first=NEW_FILE`;
   if (key === undefined) return skipsForFile ? [skipping] : [];
   if (!saved.isNew) throw lacksValue(saved.database, key, ', or leave such keys as they are with --skip-conflicts');
   const problem = `the snapshot lacks the values that were written after revision ${saved.revision}, as for ${printable(key)}`;
-  return [`${problem}; once they are rolled back, only etcd's history has them`];
+  return [warning`${problem}; once they are rolled back, only etcd's history has them`];
 }
 
 /** Builds the plan, checks it, and asks for confirmation. Returns undefined if there is nothing to write. */
@@ -88,17 +87,17 @@ async function prepare(
 ): Promise<{ readonly plan: RollbackPlan; readonly roomBytes: number } | undefined> {
   const { signal, saved } = state;
   const { io, print, settings } = context;
-  const warn = (warnings: readonly Advice[]): void => warnings.forEach((text) => context.report(warning`${text}`));
+  const onWarning = (message: Message): void => context.report(message);
   const plan = await makePlan(context, options, state);
   const listed = asListed(plan);
-  if (saved) warn(await checkSavedValues(options, plan, saved, signal));
-  warn(plan.warnings);
+  const unsaved = saved ? await checkSavedValues(options, plan, saved, signal) : [];
+  for (const each of [...unsaved, ...plan.warnings]) onWarning(each);
   const [deleted, ...details] = plan.deletions === undefined ? [] : deletionLines(context, options, plan.deletions);
   if (deleted !== undefined) context.report(explained(warning`${asMessage(deleted).text}`, details));
   checkPrefix(context, options, plan);
   const deps = { access: clusterAccess(context), inspector: createInspector(settings.client) };
   const check = (): Promise<Space | NoSpaceError> =>
-    preflight({ ...deps, onWarning: (text) => warn([text]) }, plan.store, plan.changes, {
+    preflight({ ...deps, onWarning }, plan.store, plan.changes, {
       isDryRun: options.dryRun,
     }).catch((error: unknown) => remediable(error, options));
   if (options.dryRun || plan.changes.length === 0) {
@@ -108,7 +107,7 @@ async function prepare(
     // A user who may only read can still preview a rollback.
     const warnIfDenied = (error: unknown): void => {
       if (!failedWith(error, 'permission-denied')) throw error;
-      warn(['this user may not write all these keys, so the rollback itself needs another user']);
+      onWarning(warning`this user may not write all these keys, so the rollback itself needs another user`);
     };
     const space = plan.changes.length > 0 ? await check().catch(warnIfDenied) : undefined;
     if (space instanceof NoSpaceError) context.report(remedyText(space));
@@ -151,8 +150,7 @@ async function makePlan(context: Context, options: Options, { spool, signal, sav
       const bar = progress.bar('checking leases');
       const admitting = {
         user: userOf(context),
-        onWarning: (text: string, details: readonly Detail[] = []): void =>
-          context.report(explained(warning`${text}`, details)),
+        onWarning: (message: Message): void => context.report(message),
       };
       return planRollback(
         {

@@ -1,5 +1,6 @@
 /** The report on several backup files or folders. */
 import { basename } from 'node:path';
+import { DAY_MS } from '../../../base/day.ts';
 import { formatSize, printable, rawTextBytes } from '../../../base/index.ts';
 import type { BackupCheck, CheckedBackup } from '../../../operations/backup/check/index.ts';
 import {
@@ -16,7 +17,7 @@ import { backupCheckMetrics } from './verify-metrics.ts';
 import type { BackupCheckJson, BackupJson } from '../../printers/documents/snapshots.ts';
 
 const AGE_UNITS = [
-  ['d', 86_400_000],
+  ['d', DAY_MS],
   ['h', 3_600_000],
   ['m', 60_000],
 ] as const;

@@ -1,5 +1,6 @@
 /** Gives the failures of `snapshot restore` the exit codes and the words of the release that we imitate. */
-import { detailsOf, FileError, isError, messageOf } from '../../../base/index.ts';
+import { withCauses } from '../../../base/bugs.ts';
+import { detailsOf, FileError, messageOf } from '../../../base/index.ts';
 import { SnapshotError } from '../../../offline/snapshot/index.ts';
 import { CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
@@ -14,7 +15,7 @@ const EXIT_CODES: Partial<Record<SnapshotError['fault'], number>> = {
 };
 
 function exitCodeOfStep(error: unknown, snapshotPath: string): number | undefined {
-  for (let at = error; isError(at); at = at.cause) {
+  for (const at of withCauses(error)) {
     if (at instanceof SnapshotError) return EXIT_CODES[at.fault];
     if (at instanceof FileError) return at.path === snapshotPath ? ExitCode.InvalidInput : ExitCode.Io;
   }

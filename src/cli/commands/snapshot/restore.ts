@@ -216,7 +216,7 @@ async function restoreOn(node: RestoreOnNode, tool: string, context: Context, ch
       if (restored.oldestRelease !== undefined) {
         log({ level: 'info', message: releaseNote(restored.oldestRelease), fields: {} });
       }
-      warnings.push(...restored.warnings.map((text) => warning`${text}`));
+      warnings.push(...restored.warnings);
     }
     if (member) {
       const restored = await withHints(() => restoreMember({ ...member.how, ...common, log: withoutInfoLines(log) }));
@@ -226,7 +226,7 @@ async function restoreOn(node: RestoreOnNode, tool: string, context: Context, ch
       print.report(restoreReport(restored, [...oldData, ...steps].map(context.adviser.text)));
       // The other formats name the directory too, but have no place for sentences.
       if (context.settings.format !== 'simple') for (const line of oldData) context.report(line);
-      warnings.push(...restored.warnings.map((text) => warning`${text}`));
+      warnings.push(...restored.warnings);
     }
     for (const each of warnings) context.report(each);
   });

@@ -1,6 +1,6 @@
 import { nodeFiles } from '../../../base/files/node-files.ts';
 import { hint, warning } from '../../../base/advice/message.ts';
-import { attempt, etcdutl, type FileSystem, formatSize, isError, printable } from '../../../base/index.ts';
+import { attempt, counted, etcdutl, type FileSystem, formatSize, isError, printable } from '../../../base/index.ts';
 import { findMember } from '../../../offline/rescue/open-keys.ts';
 import { BboltError } from '../../../offline/snapshot/errors.ts';
 import type { Verification } from '../../../offline/snapshot/index.ts';
@@ -51,7 +51,7 @@ async function run(context: Context, options: BackupCheckOptions): Promise<void>
  */
 async function verifyAlone(context: Context, options: SourceOptions): Promise<Verified | undefined> {
   if (await isBackupFolder(options.path)) return undefined;
-  const bar = progressBar(context, 'verifying', formatSize);
+  using bar = progressBar(context, 'verifying', formatSize);
   try {
     return await withSource(context, { ...options, exemption: 'verify' }, async (path, signal, files) => {
       const verification = await verifySnapshot(path, {
@@ -65,8 +65,6 @@ async function verifyAlone(context: Context, options: SourceOptions): Promise<Ve
   } catch (error) {
     if (isError(error) && Reflect.get(error, 'fault') === 'choice' && isStored(options.path)) return undefined;
     throw error;
-  } finally {
-    bar.clear();
   }
 }
 
@@ -92,7 +90,7 @@ async function verifyBackups(context: Context, options: BackupCheckOptions): Pro
   for (const { message } of check.warnings) context.report(warning`${printable(message)}`);
   if (check.ok) return;
   if (check.problems.length === 0)
-    throw commandError(`${some(check.warnings.length, 'warning')}, and --strict fails on every warning`);
+    throw commandError(`${counted(check.warnings.length, 'warning')}, and --strict fails on every warning`);
   const isUnchecked = check.problems.some(({ code }) => code === 'unchecked');
   const isEncrypted =
     !options.acceptEncrypted && check.backups.some((backup) => 'isEncrypted' in backup && backup.isEncrypted);
@@ -109,11 +107,11 @@ const isPipe = (path: string): boolean => attempt(() => pipeAt(path)) !== undefi
 export function verificationReport(verification: Verification): Report {
   const { isSound: sound, digest, pages, records, leases, problemCount, problems } = verification;
   const facts = { sound, digest, pages, records, leases };
-  const summary = [digestTexts[digest], some(pages, 'page'), some(records, 'record'), some(leases, 'lease')];
+  const summary = [digestTexts[digest], counted(pages, 'page'), counted(records, 'record'), counted(leases, 'lease')];
   const left = problemCount - problems.length;
   return {
     lines: () => [
-      `${sound ? 'sound' : verification.mayBeNewFormat ? 'unchecked' : 'damaged'}: ${[...summary, some(problemCount, 'problem')].join(', ')}`,
+      `${sound ? 'sound' : verification.mayBeNewFormat ? 'unchecked' : 'damaged'}: ${[...summary, counted(problemCount, 'problem')].join(', ')}`,
       ...problems,
       ...(left > 0 ? [`and ${left} more`] : []),
     ],
@@ -132,12 +130,10 @@ export function verificationReport(verification: Verification): Report {
 
 const digestTexts = { matches: 'digest matches', differs: 'digest differs', absent: 'no digest' } as const;
 
-const some = (count: number, thing: string): string => `${count} ${thing}${count === 1 ? '' : 's'}`;
-
 async function damaged(path: string, { digest, problemCount }: Verification): Promise<CliError> {
   const what = [
     ...(digest === 'differs' ? ['its digest differs'] : []),
-    ...(problemCount > 0 ? [`${problemCount} problem${problemCount > 1 ? 's' : ''} found`] : []),
+    ...(problemCount > 0 ? [`${counted(problemCount, 'problem')} found`] : []),
   ];
   return commandError(`${path} is damaged: ${what.join(', ')}`, await hintsFor(new BboltError('corrupt', path), path));
 }

@@ -30,7 +30,7 @@ export async function printWrites(context: Context, options: WriteOptions): Prom
   const ranking = counted.counter.ranking(by === 'writes' ? 'writes' : 'bytes', limit);
   context.print.report(writesReport(ranking, counted, options));
 
-  for (const text of warnings) context.report(warning`${text}`);
+  for (const each of warnings) context.report(each);
   for (const gap of missed) context.report(warning`not counted because of a compaction: ${revisionsText(gap)}`);
   for (const gap of skipped) context.report(warning`not counted because of an outage: ${revisionsText(gap)}`);
   if (firstRevision > revisions.last + 1n)

@@ -63,7 +63,7 @@ function report(result: Compacted): Report {
         sizeBefore: result.sizeBefore,
         sizeAfter: result.sizeAfter,
         aboveQuota: isAboveQuota ?? null,
-        warnings: result.warnings,
+        warnings: result.warnings.map(({ text }) => text),
       }),
     table: () => ({
       head: ['DATA DIRECTORY', 'REVISION', 'KEYS', 'SIZE BEFORE', 'SIZE AFTER', 'NOSPACE ALARM', 'DRY RUN'],
@@ -105,7 +105,7 @@ Use it for a cluster with a single voting member, such as the etcd inside k3s. O
         options,
       ),
     );
-    for (const text of result.warnings) context.report(warning`${printable(text)}`);
+    for (const { text } of result.warnings) context.report(warning`${printable(text)}`);
     context.print.report(report(result));
     return result.isAboveQuota ? ExitCode.Error : ExitCode.Success;
   },

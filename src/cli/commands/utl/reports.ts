@@ -151,7 +151,7 @@ export const salvageReport = (result: Salvaged, text: AdviceText): Report => ({
       users: result.users,
       roles: result.roles,
       members: result.members,
-      warnings: result.warnings.map(text),
+      warnings: result.warnings.map((each) => text(each.text)),
       nextSteps: result.nextSteps.map(text),
       authEnabled: result.isAuthEnabled,
       doubts: result.doubts.map(doubtShape),

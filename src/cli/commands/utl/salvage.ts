@@ -1,4 +1,4 @@
-import { advice, warning } from '../../../base/index.ts';
+import { advice } from '../../../base/index.ts';
 import { salvage } from '../../../offline/rescue/index.ts';
 import { withUnpacked } from '../../../offline/snapshot/index.ts';
 import { defineCommand } from '../../program/command.ts';
@@ -64,7 +64,7 @@ Exit codes: 0, the result is exact; 6, nothing is known to be missing, but no ch
       ),
     );
     // The warnings come first, so that the output ends with the next step.
-    for (const text of result.warnings) context.report(warning`${text}`);
+    for (const each of result.warnings) context.report(each);
     context.print.report(salvageReport(result, context.adviser.text));
     if (context.settings.format === 'table') for (const step of result.nextSteps) context.report(advice`next: ${step}`);
     return EXIT_CODES[result.verdict];

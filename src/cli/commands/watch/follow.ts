@@ -61,7 +61,7 @@ const spaces = new WeakMap<Context, BacklogSpace>();
 export function withBacklog(context: Context, batches: Batches, exec: readonly string[]): Batches {
   if (exec.length === 0) return batches;
   const space = spaces.getOrInsertComputed(context, () => new BacklogSpace(temporarySpace(context.io)));
-  return receiveAhead(batches, space, (text) => context.report(warning`${text}`));
+  return receiveAhead(batches, space, (message) => context.report(message));
 }
 
 /** Applies --only. The server could filter too, but --initial and --until need all events to know the keys. */
@@ -108,7 +108,7 @@ async function handle(
     if (events.length > 0 || canceled || isProgressNotify)
       await printer.print({ ...batch, events }, batch.read !== undefined);
     if (pending?.isFull) {
-      if (!hasWarned) context.report(warning`${pending.warning}`);
+      if (!hasWarned) context.report(pending.warning);
       hasWarned = true;
       while (pending.isFull) await pending.progress();
     }

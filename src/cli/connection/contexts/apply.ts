@@ -37,7 +37,7 @@ function applyContext(
   typed: Typed,
 ): SettingsSource & { readonly context: StoredContext } {
   const { context, warnings } = readingContexts(() => new ContextStore(io).read(name));
-  for (const text of warnings) reporter.inform(warning`${text}`);
+  for (const each of warnings) reporter.inform(each);
   // Collect the flags whose environment variables the context overrides. ETCDCTL_METRICS_URLS is the exception: it
   // still applies when a context is used.
   const open = connectionFlags.filter((flag) => !(flag === 'metricsUrls' ? set : typed).has(flag));

@@ -1,6 +1,15 @@
 import { basename, dirname, resolve } from 'node:path';
 import { type JsonObject, type JsonValue, parseJson } from '../../../base/parse-json.ts';
-import { advice, decodeSavedText, etcdctl, formatJson, hint, messageOf } from '../../../base/index.ts';
+import {
+  advice,
+  decodeSavedText,
+  etcdctl,
+  formatJson,
+  hint,
+  messageOf,
+  type Warning,
+  warning,
+} from '../../../base/index.ts';
 import { withoutPassword } from '../../../base/etcd/endpoint-passwords.ts';
 import { expandHome } from '../environment.ts';
 import { type CliError, commandError } from '../../errors/errors.ts';
@@ -31,7 +40,7 @@ const VERSIONS = [formatVersion, KUBE_FORMAT_VERSION, KNOWN_AS_FORMAT_VERSION];
 /** A parsed context file, with warnings about its content. */
 export interface ReadContext {
   readonly context: StoredContext;
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Warning[];
 }
 
 /**
@@ -150,13 +159,13 @@ function booleanField(path: string, key: string, value: JsonValue): boolean {
   return value;
 }
 
-function unknownKeys(path: string, fields: JsonObject): string[] {
+function unknownKeys(path: string, fields: JsonObject): Warning[] {
   const known = ['version', 'protected', 'known-as', ...connectionFlags.map(flagName)];
   return Object.keys(fields)
     .filter((key) => !known.includes(key))
     .map((key) => {
       const nearest = nearestFlag(key, known);
       const hint = nearest === undefined ? '' : `: did you mean "${nearest}"?`;
-      return `${path}: the unknown key "${key}" is ignored${hint}`;
+      return warning`${path}: the unknown key "${key}" is ignored${hint}`;
     });
 }

@@ -14,6 +14,7 @@ import {
   readLimitedFile,
   shell,
   shellWord,
+  type Warning,
 } from '../../../base/index.ts';
 import { exposureWarnings, readBytes, replacePrivateText, restrictMode } from '../../../base/files/text-files.ts';
 import { homeDirectory } from '../environment.ts';
@@ -41,7 +42,7 @@ const suffix = '.json';
  */
 export class ContextStore {
   /** What the user has to know about the writes so far. */
-  readonly warnings: string[] = [];
+  readonly warnings: Warning[] = [];
   readonly #io: Owner;
   readonly #folder: string;
   readonly #files: FileSystem;

@@ -80,7 +80,7 @@ function applyLocal(
   const given: Connection = Object.fromEntries(own.map((flag) => [flag, flags[flag]]));
   const local = localMemberOf(io, { root: rootOf(flags.localRoot || io.nodeRoot), member: flags.localMember }, given);
   reporter.inform(local.summary);
-  for (const text of local.warnings) reporter.inform(warning`${text}`);
+  for (const each of local.warnings) reporter.inform(each);
   // Leave out the local member's metrics URLs, because --metrics-urls is taken as the list for all members of the
   // cluster.
   const { metricsUrls: _, ...connection } = local.connection;

@@ -1,4 +1,4 @@
-import { attempt, hint, messageOf, printable } from '../../../base/index.ts';
+import { attempt, hint, messageOf, printable, type Warning, warning } from '../../../base/index.ts';
 import { addressOf, isLoopback } from '../../../base/etcd/member-urls.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import type { DefinitionAdvice } from '../../../ecosystem/upgrade/index.ts';
@@ -68,7 +68,7 @@ export interface LocalMember {
   readonly peerCaFile: string | undefined;
   /** One line that says where the settings are from. */
   readonly summary: string;
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Warning[];
 }
 
 /** The process that looks for the member. */
@@ -145,7 +145,7 @@ export function findLocalMember(
       advertisedUrls: definition === undefined ? [] : advertisedUrls(definition),
       peerCaFile,
       summary: printable(`Local member: ${nameOf(candidate)}, ${originOf(candidate)}${also}`),
-      warnings: warningsOf(candidate, differences).map(printable),
+      warnings: warningsOf(candidate, differences).map((text) => warning`${printable(text)}`),
     };
   } catch (error) {
     throw error instanceof OperationError ? error : withHints(error, chosen);

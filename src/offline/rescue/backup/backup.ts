@@ -12,9 +12,11 @@ import {
   type FileSystem,
   hint,
   makeDirectoriesDurably,
+  type Message,
   NO_BYTES,
   quote,
   sleep,
+  warning,
   workError,
 } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
@@ -57,7 +59,7 @@ interface BackupOptions {
   readonly withV3: boolean;
   readonly lockTimeoutMs: number;
   readonly signal: AbortSignal;
-  readonly onWarning: (text: string) => void;
+  readonly onWarning: (message: Message) => void;
 }
 
 /** The v2 store is the newest raft snapshot together with the entries after it. */
@@ -74,8 +76,7 @@ const READ_PAUSE_MS = 50;
 const ENTRIES_PER_WRITE = 4096;
 
 /** Only the cluster knows whether those entries were committed, so the copy must not apply them. */
-const LACKS_TAIL =
-  'the copy may lack the latest changes: the log ends with entries whose commit the member has not recorded, as after a kill. To include them, start the member, stop it normally, and copy it again';
+const LACKS_TAIL = warning`the copy may lack the latest changes: the log ends with entries whose commit the member has not recorded, as after a kill. To include them, start the member, stop it normally, and copy it again`;
 
 const newId = (): bigint => randomBytes(8).readBigUInt64BE();
 
@@ -114,7 +115,7 @@ export async function backUpDataDir(options: BackupOptions): Promise<void> {
     }
   } catch (error) {
     for (const directory of made) discardTree(files, directory);
-    throw error;
+    throw workError(error);
   }
 }
 

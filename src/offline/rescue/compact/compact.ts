@@ -1,7 +1,16 @@
 import { dirname } from 'node:path';
 import { DEFAULT_QUOTA_BYTES } from '../../../base/etcd/default-quota.ts';
 import { NOT_LOCKED } from '../../../base/files/file-lock.ts';
-import { discardTree, FileError, formatSize, hint } from '../../../base/index.ts';
+import {
+  attempt,
+  discardTree,
+  FileError,
+  formatSize,
+  hint,
+  type Warning,
+  warning,
+  workError,
+} from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { type DataDirPaths, existingDataDir } from '../../../storage/schema/index.ts';
 import { LockedDatabase, readDatabase, refusePackedFile } from '../../snapshot/index.ts';
@@ -38,7 +47,7 @@ export interface Compacted extends PlanCounts {
   readonly sizeAfter: number;
   /** Whether the new database still reaches `quotaBytes`. Undefined if that option was not given. */
   readonly isAboveQuota: boolean | undefined;
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Warning[];
 }
 
 /** etcd adds a few pages to its database when it starts. The quota check allows this many bytes for them. */
@@ -72,7 +81,7 @@ export async function compact(dependencies: CompactDependencies, options: Compac
     const details = [
       hint`install flock (util-linux); or make sure that etcd is stopped and will not restart, and add --force`,
     ];
-    throw new OperationError('not-locked', NOT_LOCKED, { details });
+    throw new OperationError('not-locked', NOT_LOCKED.text, { details });
   }
   const plan = await work.run(planCompaction(work, given));
   const result = describe(dependencies, work, paths, plan, options);
@@ -102,8 +111,10 @@ async function apply(
     await database.checkStopped();
     await changeLog(files, plan.logEnd, plan.logChange);
     await database.replace(temporary);
-  } catch (error) {
-    work.close();
+  } catch (thrown) {
+    const error = workError(thrown);
+    // A failed close must not hide this error.
+    attempt(() => work.close());
     discardTree(files, temporary);
     if (!(error instanceof FileError && NO_SPACE.has(error.code) && error.path === temporary)) throw error;
     throw new OperationError('no-space', `${spaceNeeded(paths, plan)}: ${error.message}`, {
@@ -128,7 +139,7 @@ function describe(
   const warnings = quotaWarnings(plan, Math.max(sizeBefore, plan.historyBytes), quotaBytes);
   // Only a dry run checks the free space. A real run just tries to write, because root may also use reserved blocks.
   const free = dryRun ? freeBytes(dirname(paths.database)) : size;
-  if (free < size) warnings.push(`${spaceNeeded(paths, plan)}, but only ${formatSize(free)} are free`);
+  if (free < size) warnings.push(warning`${spaceNeeded(paths, plan)}, but only ${formatSize(free)} are free`);
   return {
     dataDir: paths.dataDir,
     dryRun,
@@ -149,9 +160,9 @@ function describe(
 
 const isAbove = (size: number, quotaBytes: number): boolean => size + STARTUP_BYTES >= quotaBytes;
 
-function quotaWarnings({ size, disarmedAlarms }: Plan, sizeBefore: number, quotaBytes: number | undefined): string[] {
-  const warn = (problem: string): string[] => [
-    `the current keys alone take ${formatSize(size)}, ${problem}. Start etcd with a higher --quota-backend-bytes=BYTES, and delete keys`,
+function quotaWarnings({ size, disarmedAlarms }: Plan, sizeBefore: number, quotaBytes: number | undefined): Warning[] {
+  const warn = (problem: string): Warning[] => [
+    warning`the current keys alone take ${formatSize(size)}, ${problem}. Start etcd with a higher --quota-backend-bytes=BYTES, and delete keys`,
   ];
   if (quotaBytes !== undefined) {
     const problem = `which fills the quota of ${formatSize(quotaBytes)}: the next write raises NOSPACE again`;

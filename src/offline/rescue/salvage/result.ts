@@ -1,4 +1,4 @@
-import { type Advice } from '../../../base/index.ts';
+import type { Advice, Message } from '../../../base/index.ts';
 import type { RevisionRange } from '../ranges.ts';
 
 export interface SalvageOptions {
@@ -65,7 +65,7 @@ export interface Salvaged {
   readonly isAuthEnabled: boolean;
   readonly doubts: readonly Doubt[];
   /** Warnings to read before restoring, even if the result is exact. */
-  readonly warnings: readonly Advice[];
+  readonly warnings: readonly Message[];
   /** The suggested next steps. Each ends with a command, and the last command restores the snapshot. */
   readonly nextSteps: readonly Advice[];
 }

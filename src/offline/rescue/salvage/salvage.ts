@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
 import { isInside } from '../../../base/files/directories.ts';
-import { advice, type Advice, etcdutl, FileError, hint, type Message } from '../../../base/index.ts';
+import { advice, type Advice, etcdutl, FileError, hint, type Message, warning } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { snapDatabaseName } from '../../../storage/schema/index.ts';
 import { refusePackedFile, unusedPath } from '../../snapshot/index.ts';
@@ -184,19 +184,23 @@ function* assess(job: Job, result: Candidate, source: Remains | undefined, paths
   const isComplete = !doubts.some(
     ({ kind }) => kind === 'root' || kind === 'log' || (kind === 'entries' && mayHaveGap),
   );
-  const warnings: Advice[] = yield* settleAuth(job, result, source, isComplete);
-  warnings.push(...(result.warnings ?? []), ...correctMembers(job, buckets, v2.members));
-  warnings.push(...archiveWarnings(job, doubts));
+  const texts = [
+    ...(yield* settleAuth(job, result, source, isComplete)),
+    ...(result.warnings ?? []),
+    ...correctMembers(job, buckets, v2.members),
+    ...archiveWarnings(job, doubts),
+  ];
+  const warnings: Message[] = texts.map((text) => warning`${text}`);
   const laterRelease = source?.laterRelease ?? buckets.laterRelease;
-  if (laterRelease !== undefined) warnings.push(`the files were ${laterReleaseText(laterRelease)}`);
+  if (laterRelease !== undefined) warnings.push(warning`the files were ${laterReleaseText(laterRelease)}`);
   if (!job.log.exists && !expectsLog && source?.digest === 'absent')
     warnings.push(
-      `no log was found beside ${source.path}: the last writes of a member are only in its log; give it with --wal-dir=DIR`,
+      warning`no log was found beside ${source.path}: the last writes of a member are only in its log; give it with --wal-dir=DIR`,
     );
   if (job.log.exists && paths.database === job.options.source && job.options.walDir === undefined)
-    warnings.push(`the log in ${paths.walDir} was used, because it is beside the database`);
+    warnings.push(warning`the log in ${String(paths.walDir)} was used, because it is beside the database`);
   if (buckets.count('alarm') > 0)
-    warnings.push('an alarm is active in the result: the restored cluster rejects writes until it is disarmed');
+    warnings.push(warning`an alarm is active in the result: the restored cluster rejects writes until it is disarmed`);
   const end = { term: job.log.lastTerm, index: job.log.lastIndex };
   const origin = { members: buckets.members, memberId: job.log.owner?.memberId, end };
   // Whoever gives --to-rev wants an earlier state, and not the best copy of the latest state.
@@ -206,7 +210,7 @@ function* assess(job: Job, result: Candidate, source: Remains | undefined, paths
   if (buckets.count('members') > 1 && paths.dataDir !== undefined && job.log.exists && wantsLatest && !isDamaged) {
     const inspect = etcdutl`inspect ${paths.dataDir} ${{ walDir: job.options.walDir }}`;
     warnings.push(
-      advice`other members may have later entries; compare the term and index that this command prints on each host: ${inspect}`,
+      warning`other members may have later entries; compare the term and index that this command prints on each host: ${inspect}`,
     );
   }
   const doubted = doubts.find(({ kind }) => kind === 'value' || kind === 'mismatch')?.keys?.[0];

@@ -81,7 +81,7 @@ export class LockedDatabase {
     const taken = await lock(path, lockTimeoutMs, signal);
     // Windows finds a running server without the lock.
     if (!taken.held && !taken.isSurelyFree && process.platform !== 'win32' && !options.acceptsNoLock) {
-      throw new SnapshotError('exists', `${NOT_LOCKED}, so nothing was changed`, {
+      throw new SnapshotError('exists', `${NOT_LOCKED.text}, so nothing was changed`, {
         hint: 'install flock (util-linux) or use the standalone executable, on a file system that has locks',
       });
     }

@@ -5,6 +5,7 @@ import {
   FileError,
   type FileSystem,
   makeDirectoriesDurably,
+  workError,
   writeFullyAsync,
 } from '../../../base/index.ts';
 import { tryLink } from './locked-database.ts';
@@ -31,7 +32,7 @@ export async function copyFile(files: FileSystem, from: string, to: string, sign
     files.rename(partial, to);
   } catch (error) {
     discardTree(files, partial);
-    throw error;
+    throw workError(error);
   }
 }
 

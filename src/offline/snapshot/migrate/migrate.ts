@@ -1,6 +1,6 @@
 import type { FileLock } from '../../../base/files/file-lock.ts';
 import { nodeFiles } from '../../../base/files/node-files.ts';
-import { type FileSystem, type LogSink, messageOf } from '../../../base/index.ts';
+import { type FileSystem, type LogSink, messageOf, workError } from '../../../base/index.ts';
 import { EntryType, RequestVersion } from '../../../protocol/wire/disk.ts';
 import { BboltError, updateFile } from '../../../storage/bbolt/index.ts';
 import {
@@ -66,7 +66,8 @@ export async function migrate(options: MigrateOptions): Promise<void> {
   using _lock = await LockedDatabase.lock(paths.database, { files, lock, lockTimeoutMs: options.lockTimeoutMs });
   try {
     migrateLocked(files, paths, options);
-  } catch (error) {
+  } catch (thrown) {
+    const error = workError(thrown);
     if (!(error instanceof BboltError)) throw error;
     throw new SnapshotError('invalid', `${paths.database}: ${error.message}`, { cause: error });
   }

@@ -1,6 +1,6 @@
 import type { TakeLock } from '../../../base/files/file-lock.ts';
 import { nodeFiles } from '../../../base/files/node-files.ts';
-import { type Advice, type FileSystem, type LogSink } from '../../../base/index.ts';
+import { type FileSystem, type LogSink, type Message, workError } from '../../../base/index.ts';
 import { exposureWarnings } from '../../../base/files/text-files.ts';
 import { BboltError, Database, update } from '../../../storage/bbolt/index.ts';
 import { KEY_BUCKET, META_BUCKET } from '../../../storage/schema/index.ts';
@@ -70,7 +70,7 @@ export async function buildDataDir<Result extends Identity>(
   options: DataDirOptions,
   identify: Identify<Result>,
   place: Place,
-): Promise<Built<Result> & { readonly movedAside: MovedAside; readonly warnings: readonly Advice[] }> {
+): Promise<Built<Result> & { readonly movedAside: MovedAside; readonly warnings: readonly Message[] }> {
   const { files = nodeFiles, log = () => undefined, signal } = options;
   const fields = {
     path: sourceName(options),
@@ -93,7 +93,7 @@ export async function buildDataDir<Result extends Identity>(
     movedAside = await staging.commit({ ...place, log, signal });
   } catch (error) {
     discard(staging, log);
-    throw error;
+    throw workError(error);
     // oxlint-disable-next-line habits/prefer-using -- the lock must outlast `discard`, and end before the log line
   } finally {
     staging.release();

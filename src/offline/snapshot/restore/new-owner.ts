@@ -1,6 +1,6 @@
 /** The owner, group and mode of a restored member's files. A restore usually runs as root, and etcd often does not. */
 import { join } from 'node:path';
-import { advice, type Advice, FileError, type FileSystem, printable } from '../../../base/index.ts';
+import { FileError, type FileSystem, type Message, printable, warning } from '../../../base/index.ts';
 import { type DataDirPaths, isLogFileName, isSnapFileName } from '../../../storage/schema/index.ts';
 import { accessProblem, likelyEtcdUser } from '../member-files/access.ts';
 
@@ -28,16 +28,16 @@ export function adoptAccess(files: FileSystem, old: DataDirPaths, staged: DataDi
 }
 
 /** @param createdParents the directories that the restore has created above the member's files */
-export function accessWarnings(files: FileSystem, paths: DataDirPaths, createdParents: readonly string[]): Advice[] {
+export function accessWarnings(files: FileSystem, paths: DataDirPaths, createdParents: readonly string[]): Message[] {
   try {
     const user = likelyEtcdUser(files, paths, createdParents);
     const problem = user && accessProblem(files, paths, user, createdParents);
     if (!problem) return [];
     const finding = printable(`${problem.message}, but ${user.reason}`);
-    return [advice`${finding}. If etcd runs as that user, give it the files: ${problem.command}`];
+    return [warning`${finding}. If etcd runs as that user, give it the files: ${problem.command}`];
   } catch (error) {
     // The restore has already succeeded, so a failure of this check is only a warning.
-    if (error instanceof FileError) return [`cannot check who can open the restored files: ${error.message}`];
+    if (error instanceof FileError) return [warning`cannot check who can open the restored files: ${error.message}`];
     throw error;
   }
 }

@@ -1,6 +1,15 @@
 import { resolve } from 'node:path';
 import { nodeFiles } from '../../../base/files/node-files.ts';
-import { advice, type Advice, etcdctl, type FileSystem, formatSize, quote, timeInName } from '../../../base/index.ts';
+import {
+  etcdctl,
+  type FileSystem,
+  formatSize,
+  type Message,
+  quote,
+  timeInName,
+  type Warning,
+  warning,
+} from '../../../base/index.ts';
 import { compareText } from '../../../base/etcd/peer-urls.ts';
 import { AlarmType } from '../../../protocol/wire/index.ts';
 import { BboltError, type Database } from '../../../storage/bbolt/index.ts';
@@ -70,7 +79,7 @@ export interface RestoredMember {
   readonly movedAside: MovedAside;
   /** The oldest release of etcd that supports the data, if that is 3.6 or later. */
   readonly oldestRelease: string | undefined;
-  readonly warnings: readonly Advice[];
+  readonly warnings: readonly Message[];
 }
 
 /**
@@ -96,7 +105,7 @@ export async function restoreMember(options: MemberRestoreOptions): Promise<Rest
     return chosen;
   };
   if (typeof options.source === 'string') checkBeforeCopy(files, options.source, choose);
-  const warnings: Advice[] = checkDirectories(files, dataDir, walDir);
+  const warnings: Message[] = checkDirectories(files, dataDir, walDir).map((text) => warning`${text}`);
   refuseHiddenParts(files, staging.target);
   warnings.push(...killedRestoreWarnings(files, staging.target));
   if (options.replace) discardKilledReplacement(files, staging.target, database);
@@ -139,36 +148,40 @@ export async function restoreMember(options: MemberRestoreOptions): Promise<Rest
  * Warns if an earlier restore was killed. The files that this restore moves aside are then only the killed restore's
  * leftovers, so the warning says where the original member's files are.
  */
-function killedRestoreWarnings(files: FileSystem, target: DataDirPaths): string[] {
+function killedRestoreWarnings(files: FileSystem, target: DataDirPaths): Warning[] {
   const moved = isRestoreUnfinished(files, target.database) ? lastMovedMember(files, target) : undefined;
-  return moved ? [`an earlier restore was killed here: the member from before that restore is in ${quote(moved)}`] : [];
+  return moved
+    ? [warning`an earlier restore was killed here: the member from before that restore is in ${quote(moved)}`]
+    : [];
 }
 
 /** Warns about the alarms that are stored in the snapshot, because they stay active in the restored cluster. */
-function alarmWarnings(database: Database): Advice[] {
+function alarmWarnings(database: Database): Message[] {
   const alarms = new Set(readAlarmTypes(database));
   const effect = 'alarm, so the restored cluster is unhealthy and rejects writes; once the cluster is running';
   if (alarms.has(AlarmType.CORRUPT))
-    return [advice`the snapshot has a CORRUPT ${effect}, check its data, then: ${etcdctl`alarm disarm`}`];
+    return [warning`the snapshot has a CORRUPT ${effect}, check its data, then: ${etcdctl`alarm disarm`}`];
   if (!alarms.has(AlarmType.NOSPACE)) return [];
-  return [advice`the snapshot has a NOSPACE ${effect}, free space: ${etcdctl`alarm resolve`}`];
+  return [warning`the snapshot has a NOSPACE ${effect}, free space: ${etcdctl`alarm resolve`}`];
 }
 
 /**
  * @param mustAgree whether the cluster has other hosts, which must all raise the revision by the same amount although
  * each host computes that amount from its own old member
  */
-function revisionWarnings(now: bigint, bump: bigint, old: OldRevision | undefined, mustAgree: boolean): string[] {
+function revisionWarnings(now: bigint, bump: bigint, old: OldRevision | undefined, mustAgree: boolean): Warning[] {
   if (old === undefined) return [];
   if (!old.isUnused && now < old.revision) {
     return [
-      `the revision goes back from ${old.revision} to ${now}: restart all clients that watch, ` +
-        `or restore with --bump-revision=${safeBump(now - bump, old)} on every host`,
+      warning`${
+        `the revision goes back from ${old.revision} to ${now}: restart all clients that watch, ` +
+        `or restore with --bump-revision=${safeBump(now - bump, old)} on every host`
+      }`,
     ];
   }
   if (!mustAgree || bump === REVISION_STEP) return [];
   return [
-    `the old member had reached revision ${old.revision}: restore every other host with --bump-revision=${bump}, including hosts that are already restored`,
+    warning`the old member had reached revision ${old.revision}: restore every other host with --bump-revision=${bump}, including hosts that are already restored`,
   ];
 }
 

@@ -1,6 +1,6 @@
 import type { TakeLock } from '../../../base/files/file-lock.ts';
 import { nodeFiles } from '../../../base/files/node-files.ts';
-import { type Advice, onRelease, TextError } from '../../../base/index.ts';
+import { type Message, onRelease, TextError } from '../../../base/index.ts';
 import { parsePeerUrlMap, parsePeerUrls } from '../../../base/etcd/peer-urls.ts';
 import type { Database } from '../../../storage/bbolt/index.ts';
 import type { MemberRecord } from '../../../storage/schema/index.ts';
@@ -30,7 +30,7 @@ export interface Restored {
   readonly droppedMembers: readonly MemberRecord[];
   /** The oldest release of etcd that supports the data, if that is 3.6 or later. */
   readonly oldestRelease: string | undefined;
-  readonly warnings: readonly Advice[];
+  readonly warnings: readonly Message[];
 }
 
 /**

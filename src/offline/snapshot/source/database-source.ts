@@ -1,5 +1,5 @@
 import { nodeFiles } from '../../../base/files/node-files.ts';
-import { FileError, type FileSystem } from '../../../base/index.ts';
+import { FileError, type FileSystem, onRelease, type Releasable, workError } from '../../../base/index.ts';
 import { lockFile, type TakeLock } from '../../../base/files/file-lock.ts';
 import type { TemporarySpace } from '../../../base/files/temporary-space.ts';
 import type { SnapshotSource } from './stream.ts';
@@ -9,11 +9,10 @@ import { hasDigest } from './digest.ts';
 import { formatOfFile } from './packed/formats.ts';
 
 /** A database that can be read until `release` is called. */
-export interface DatabaseSource {
+export interface DatabaseSource extends Releasable {
   readonly path: string;
   /** The file system in which to open `path`. */
   readonly files: FileSystem;
-  release(): void;
 }
 
 export interface SourceOptions {
@@ -31,7 +30,8 @@ export function isPlainSnapshot(files: FileSystem, path: string): boolean {
   try {
     const info = files.stat(path);
     return info?.kind === 'file' && hasDigest(info.size) && formatOfFile(files, path) === undefined;
-  } catch (error) {
+  } catch (thrown) {
+    const error = workError(thrown);
     if (error instanceof FileError) return false;
     throw error;
   }
@@ -51,17 +51,17 @@ export async function openSource(source: SnapshotSource, options: SourceOptions)
   if (typeof source !== 'string' || formatOfFile(files, source)) {
     const [{ snapshotChunks }, { spool }] = await Promise.all([import('./packed/snapshot.ts'), import('./spool.ts')]);
     const spooled = await spool(files, snapshotChunks(source, { ...options, files }), options);
-    return { path: spooled.path, files: spooled.files, release: () => spooled.remove() };
+    return { path: spooled.path, files: spooled.files, ...onRelease(() => spooled.remove()) };
   }
   const info = files.stat(source);
   if (!info) throw new FileError('stat', source, 'ENOENT', 'no such file or directory');
-  if (info.kind === 'file' && hasDigest(info.size)) return { path: source, files, release: () => undefined };
+  if (info.kind === 'file' && hasDigest(info.size)) return { path: source, files, ...onRelease(() => undefined) };
   const path = info.kind === 'directory' ? existingDataDir(files, source).database : source;
   // Opening a named pipe would block until another process writes to it.
   if (path !== source && files.stat(path)?.kind === 'other')
     throw new FileError('open', path, 'EINVAL', 'not a regular file');
   const held = await lock(path, options.lockTimeoutMs, signal);
-  return { path, files, release: () => held.release() };
+  return { path, files, ...onRelease(held.release) };
 }
 
 /**
@@ -74,12 +74,8 @@ export function isDataDirectory(files: FileSystem, directory: string): boolean {
   const kind = files.stat(path)?.kind;
   if (kind !== 'file') return kind !== undefined;
   try {
-    const database = openDatabase(path, files);
-    try {
-      return database.bucket(KEY_BUCKET) !== undefined || files.list(directory).length === 1;
-    } finally {
-      database.close();
-    }
+    using database = openDatabase(path, files);
+    return database.bucket(KEY_BUCKET) !== undefined || files.list(directory).length === 1;
   } catch {
     return true; // the command that reads the database reports the damage
   }

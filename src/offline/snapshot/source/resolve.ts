@@ -1,7 +1,7 @@
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { type LogSink, quote } from '../../../base/index.ts';
+
+import { type LogSink, quote, sleep } from '../../../base/index.ts';
 import type { GoUrl } from '../../../base/go/url.ts';
 import { splitHostPort } from '../../../base/etcd/peer-urls.ts';
 
@@ -20,8 +20,7 @@ export interface Resolver {
 export const systemResolver = (log: LogSink, signal?: AbortSignal): Resolver => ({
   lookup: async (host) => (await lookup(host)).address,
   sleep: async (ms) => {
-    // Throw the signal's reason instead of the timer's AbortError.
-    await sleep(ms, undefined, signal ? { signal } : {}).catch(() => undefined);
+    await sleep(ms, signal);
     signal?.throwIfAborted();
   },
   log,

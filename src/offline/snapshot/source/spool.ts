@@ -3,7 +3,7 @@ import { TemporarySpace } from '../../../base/files/temporary-space.ts';
 import { temporaryCopies } from './temporary-copy.ts';
 
 /** A stream that was written to a temporary file, because reading a database needs random access. */
-export interface Spool {
+export interface Spool extends Disposable {
   readonly path: string;
   /** The only file system in which `path` can be opened. */
   readonly files: FileSystem;
@@ -23,14 +23,13 @@ export async function spool(
   { temporarySpace = new TemporarySpace() }: SpoolOptions,
 ): Promise<Spool> {
   const { path, files } = temporaryCopies(disk, temporarySpace);
-  const file = files.open(path, 'create');
+  using file = files.open(path, 'create');
   try {
     for await (const chunk of chunks) await writeFullyAsync(file, chunk, file.size());
-    return { path, files, remove: () => files.removeTree(path) };
+    const remove = (): void => files.removeTree(path);
+    return { path, files, remove, [Symbol.dispose]: remove };
   } catch (error) {
     files.removeTree(path);
     throw error;
-  } finally {
-    file.close();
   }
 }

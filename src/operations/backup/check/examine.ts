@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { basename } from 'node:path';
 import { bugBehind } from '../../../base/bugs.ts';
-import { FileError, InputLimitError, messageOf } from '../../../base/index.ts';
+import { FileError, InputLimitError, messageOf, workError } from '../../../base/index.ts';
 import { TemporaryFileError } from '../../../base/files/temporary-space.ts';
 import {
   type Content,
@@ -141,7 +141,8 @@ export async function examine(path: string, options: ExamineOptions): Promise<Ex
 /** An archive of a folder may have caught a download in progress. */
 const isUnfinished = ({ state, entry = '' }: Examined): boolean => state !== 'sound' && isDownload(entry);
 
-function failure(error: unknown): Examined {
+function failure(thrown: unknown): Examined {
+  const error = workError(thrown);
   const bug = bugBehind(error);
   if (bug) return { state: 'unreadable', detail: bugText(bug), isBug: true };
   const detail = messageOf(error);
@@ -178,11 +179,11 @@ function describeEncrypted(name: string, head: Buffer, detail: string): Examined
 async function verify(source: Content | string, path: string, options: ExamineOptions): Promise<Examined> {
   const { files } = options;
   if (typeof source === 'string') {
-    const opened = await openSource(source, options);
-    return verifyFile(opened, path, options).finally(() => opened.release());
+    using opened = await openSource(source, options);
+    return await verifyFile(opened, path, options);
   }
-  const stored = await spool(files, checkedSnapshotStream(source.chunks), options);
-  return verifyFile(stored, entryName(source.names), options).finally(() => stored.remove());
+  using stored = await spool(files, checkedSnapshotStream(source.chunks), options);
+  return await verifyFile(stored, entryName(source.names), options);
 }
 
 async function verifyFile(
@@ -227,13 +228,13 @@ export async function withBackup<T>(
 ): Promise<T> {
   const { files } = options;
   if (formatOfFile(files, path) === undefined) {
-    const opened = await openSource(path, options);
-    return withDatabase(opened.files, opened.path, work).finally(() => opened.release());
+    using opened = await openSource(path, options);
+    return await withDatabase(opened.files, opened.path, work);
   }
   for await (const { names, chunks } of contentsOf(path, options)) {
     if (entryName(names) !== entry) continue;
-    const stored = await spool(files, checkedSnapshotStream(chunks), options);
-    return await withDatabase(stored.files, stored.path, work).finally(() => stored.remove());
+    using stored = await spool(files, checkedSnapshotStream(chunks), options);
+    return await withDatabase(stored.files, stored.path, work);
   }
   throw new Error(`${path} has changed`);
 }

@@ -1,10 +1,11 @@
 /** Judges the backups of one path as a series: does a restore of the newest backup give recent data? */
 import { basename } from 'node:path';
+import { DAY_MS } from '../../../base/day.ts';
 import { formatMs, groupBy, messageOf } from '../../../base/index.ts';
 import { pushAll } from '../../../base/long-lists.ts';
 import { splitIntoClusters } from './clusters.ts';
 import { compareWithEarlier, findStalledRevision } from './compare.ts';
-import { DAY_MS, WRITING_MS } from './dates.ts';
+import { WRITING_MS } from './dates.ts';
 import { doubtsAbout } from './doubts.ts';
 import type { BackupState, ExamineOptions } from './examine.ts';
 import { Lineages } from './lineages.ts';

@@ -3,8 +3,9 @@
  * was built on that day. The backups of one day, such as those of three members, share a date too. So the backups must
  * show that they were made at other times.
  */
+import { DAY_MS } from '../../../base/day.ts';
 import { groupBy } from '../../../base/index.ts';
-import { DAY_MS, findDate, type NamedDate } from './dates.ts';
+import { findDate, type NamedDate } from './dates.ts';
 import { COPY_WINDOW_MS } from './lineages.ts';
 import type { NamedFile } from './name-times.ts';
 import type { SharedDate, UndatedBackup } from './results.ts';

@@ -1,8 +1,8 @@
 /** Distinguishes a file that is still being written from a damaged file. */
 import { constants, lstatSync, readdirSync, readlinkSync, realpathSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { attempt, type Clock, systemPath } from '../../../base/index.ts';
+
+import { attempt, type Clock, sleep, systemPath } from '../../../base/index.ts';
 import type { ExaminedFile } from './results.ts';
 
 export interface WriterOptions {
@@ -32,7 +32,7 @@ export async function whyIncomplete(
   options: WriterOptions,
 ): Promise<string | undefined> {
   const { path, size, modifiedMs, state } = file;
-  const { clock, signal, wait = (ms) => sleep(ms, undefined, signal && { signal }) } = options;
+  const { clock, signal, wait = (ms) => sleep(ms, signal) } = options;
   if (modifiedMs === undefined) return undefined;
   if (state !== 'unreadable' && isAmong(path, writing)) return 'being written';
   const quietMs = clock.wallMs() - modifiedMs;
@@ -43,6 +43,7 @@ export async function whyIncomplete(
     if (info.size !== size || info.mtimeMs !== modifiedMs) return 'being written';
     if (leftMs <= 0) return undefined;
     await wait(POLL_MS);
+    signal?.throwIfAborted();
   }
 }
 

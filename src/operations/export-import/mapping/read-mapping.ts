@@ -1,5 +1,13 @@
 /** Reads a YAML or JSON file that maps keys to values. */
-import { type Detail, hint, inputLimits, readLimited, utf8DecodeStrict } from '../../../base/index.ts';
+import {
+  explained,
+  hint,
+  inputLimits,
+  type Message,
+  readLimited,
+  utf8DecodeStrict,
+  warning,
+} from '../../../base/index.ts';
 import { type Entry, invalidInput, READABLE_INPUTS } from '../format.ts';
 import { jsonParts } from './json.ts';
 import { type KeyMaker, LeafKeys, MemberKeys } from './keys.ts';
@@ -14,7 +22,7 @@ export interface MappingOptions {
   /** Its extension tells JSON from YAML where the content could be either. */
   readonly fileName?: string;
   /** Told about a value that is stored as the file says, but probably not as its author meant it. */
-  readonly onWarning?: (text: string, details?: readonly Detail[]) => void;
+  readonly onWarning?: (message: Message) => void;
 }
 
 const BATCH_KEYS = 1000;
@@ -33,7 +41,7 @@ export async function* readMapping(
   const text = await readText(input);
   const doubts = new Set<string>();
   const warn: Warn = (doubt, line) => {
-    if (!doubts.has(doubt)) onWarning(`line ${line()}: ${doubt}`);
+    if (!doubts.has(doubt)) onWarning(warning`line ${String(line())}: ${doubt}`);
     doubts.add(doubt);
   };
   try {
@@ -52,7 +60,12 @@ export async function* readMapping(
       batch = [];
     }
     if (keys instanceof LeafKeys && keys.empty.count > 0)
-      onWarning(`empty maps and lists are stored as text: ${keys.empty.count}`, [...keys.empty.examples, EMPTY_IS_OFF]);
+      onWarning(
+        explained(warning`empty maps and lists are stored as text: ${keys.empty.count}`, [
+          ...keys.empty.examples,
+          EMPTY_IS_OFF,
+        ]),
+      );
     yield batch;
   } catch (error) {
     if (!(error instanceof MappingError)) throw error;

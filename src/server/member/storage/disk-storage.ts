@@ -251,7 +251,7 @@ function lockDatabase(path: string, log: LogSink): () => void {
   const lock = tryLockFile(path, 'exclusive');
   if (!lock) throw new MemberStartError(`'${path}' is in use: another member runs on this data directory`);
   if (!lock.held) {
-    const message = notLocked('the database', 'etcdutl or a second member may change it while this member runs');
+    const message = notLocked('the database', 'etcdutl or a second member may change it while this member runs').text;
     log({ level: 'warn', message, fields: { path } });
   }
   return () => lock.release();

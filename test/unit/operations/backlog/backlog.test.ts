@@ -5,6 +5,7 @@ import { batchOf } from '../../../../src/cli/commands/watch/replicated.ts';
 import { deleteEvent } from '../../../../src/client/watch/replica.ts';
 import { Backlog, BacklogSpace } from '../../../../src/operations/backlog/backlog.ts';
 import { receiveAhead } from '../../../../src/operations/backlog/receive-ahead.ts';
+import { textOf } from '../../../support/advice.ts';
 import { withRoom } from '../../../support/fakes/temporary-space.ts';
 
 const limits = { blockBytes: 100, spoolBytes: 300, memoryBytes: 200, diskBytes: 5000, maxMemoryBytes: 1000 };
@@ -75,7 +76,7 @@ it('a watch is received ahead up to the limit, warns once, and yields all update
     throw new Error('the end');
   }
   const warnings: string[] = [];
-  const ahead = receiveAhead(source(), spaceWith().space, (text) => warnings.push(text));
+  const ahead = receiveAhead(source(), spaceWith().space, ({ text }) => warnings.push(textOf(text)));
   const seen = [(await ahead.next()).value!];
   await nextTurn();
   expect(received).toBeGreaterThan(300);

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { pickCurrentMember } from '../../../../src/operations/cluster/index.ts';
 import { connectToCurrent } from '../../../../src/operations/keys/reader.ts';
+import { textOf } from '../../../support/advice.ts';
 import { denied, errorLines, finish, inTurn, SimulatedCluster, timeout } from './simulated-cluster.ts';
 
 async function pick(cluster: SimulatedCluster, options: Parameters<typeof pickCurrentMember>[1] = {}) {
@@ -187,7 +188,9 @@ describe('pickCurrentMember', () => {
       .set({ state: 'stalled' }, 1)
       .set({ revision: 7n }, 3);
     const warnings: string[] = [];
-    await finish(connectToCurrent(cluster.dependencies().access, Buffer.from('a'), (text) => warnings.push(text)));
+    await finish(
+      connectToCurrent(cluster.dependencies().access, Buffer.from('a'), ({ text }) => warnings.push(textOf(text))),
+    );
     expect(warnings).toEqual([expect.stringContaining('c3 is at revision 7'), expect.stringMatching(/^c1 may lack/)]);
   });
 

@@ -1,7 +1,9 @@
 import { describe, expect, it, vi } from 'vitest';
 import { crc32c } from '../../../../src/base/crc32c.ts';
+import type { Message } from '../../../../src/base/index.ts';
 import { requireUniqueKeys } from '../../../../src/operations/export-import/index.ts';
 import { SECTION_CHARACTERS } from '../../../../src/operations/export-import/mapping/yaml-sections.ts';
+import { textOf, warningsIn } from '../../../support/advice.ts';
 import { pairsOf } from './importing.ts';
 
 const valueOf = async (file: string, fileName = ''): Promise<string | undefined> =>
@@ -51,9 +53,11 @@ describe('the values of a mapping', () => {
   });
 
   it('import stores null as text, and warns once', async () => {
-    const onWarning = vi.fn<(text: string) => void>();
+    const onWarning = vi.fn<(message: Message) => void>();
     expect(await pairsOf('{"a": 1,\n"k": null, "l": null}', { onWarning })).toContainEqual(['k', 'null']);
-    expect(onWarning.mock.calls).toEqual([[expect.stringContaining('line 2: null is stored as the text "null"')]]);
+    expect(warningsIn(onWarning.mock.calls)).toEqual([
+      [expect.stringContaining('line 2: null is stored as the text "null"')],
+    ]);
   });
 
   it.each([
@@ -76,7 +80,7 @@ describe('the values of a mapping', () => {
     ['k: red #ff0000', 'red'],
     ['k: #first\n  a: 1', '{"a":1}'],
   ])('import accepts %j without a warning', async (file, value) => {
-    const onWarning = vi.fn<(text: string) => void>();
+    const onWarning = vi.fn<(message: Message) => void>();
     expect(await pairsOf(file, { onWarning })).toEqual([['k', value]]);
     expect(onWarning).not.toHaveBeenCalled();
   });
@@ -246,10 +250,10 @@ describe('flattening', () => {
   });
 
   it('flattening names the empty maps and lists that it stores', async () => {
-    const onWarning = vi.fn<(text: string) => void>();
+    const onWarning = vi.fn<(message: Message) => void>();
     await pairsOf('a: "{}"', { flatten: true, onWarning });
     await pairsOf('shop:\n  tls: {}\n  hosts: []\n', { flatten: true, onWarning });
-    expect(onWarning.mock.calls).toEqual([
+    expect(warningsIn(onWarning.mock.calls)).toEqual([
       [
         expect.stringMatching(/: 2$/),
         ['/shop/tls = {}', '/shop/hosts = []', expect.objectContaining({ kind: 'hint' })],
@@ -283,7 +287,7 @@ it.each([
   ['/data/year=2020: 1\n', 0],
 ])('import warns of a line of the document that may mean KEY=VALUE: %j', async (file, count) => {
   const warnings: string[] = [];
-  await pairsOf(file, { onWarning: (text) => warnings.push(text) });
+  await pairsOf(file, { onWarning: ({ text }) => warnings.push(textOf(text)) });
   expect(warnings).toEqual(Array.from({ length: count }, () => expect.stringContaining('KEY=VALUE')));
 });
 

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { warningsIn } from '../../../support/advice.ts';
 import { KeyStore, refusalOf } from '../../../support/fakes/key-store.ts';
 import { databaseOf, someHistory } from '../../cli/commands/offline/scratch.ts';
 import { importInto } from './importing.ts';
@@ -50,7 +51,9 @@ describe('a dump of get', () => {
     const store = new KeyStore();
     const dependencies = store.reading();
     await importInto(store, dumpOf('{"key":"/db/port","value":"5432"}'), {}, dependencies);
-    expect(dependencies.onWarning.mock.calls).toEqual([[expect.stringContaining('may be decoded already')]]);
+    expect(warningsIn(dependencies.onWarning.mock.calls)).toEqual([
+      [expect.stringContaining('may be decoded already')],
+    ]);
   });
 
   it('import refuses a dump that is cut short at any byte', async () => {
@@ -103,7 +106,7 @@ describe('the leases of a dump', () => {
       'keys are left out because their lease is gone: 1',
     );
     expect([store.keys(), store.ttls.size]).toEqual([{ '/live': '2@30', '/plain': '4' }, 1]);
-    expect(dependencies.onWarning.mock.calls.flat()).toEqual([
+    expect(warningsIn(dependencies.onWarning.mock.calls).flat()).toEqual([
       'keys of locks or elections are left out (see --include-locks): 1\n  /lock/694d77aa9e38260f',
       'keys whose lease is gone are left out: 1\n  /gone',
     ]);

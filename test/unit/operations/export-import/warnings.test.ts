@@ -3,7 +3,7 @@ import { ConflictError } from '../../../../src/operations/guarded-writer/index.t
 import type { ImportOptions } from '../../../../src/operations/export-import/index.ts';
 import { bytes, KeyStore, refusalOf } from '../../../support/fakes/key-store.ts';
 import { importInto } from './importing.ts';
-import { textOf } from '../../../support/advice.ts';
+import { textOf, warningsIn } from '../../../support/advice.ts';
 
 const fileOf = (entries: readonly object[]): string =>
   [{ etcdctl: 1 }, ...entries, { end: entries.length }].map((line) => JSON.stringify(line)).join('\n');
@@ -13,7 +13,7 @@ async function warningsOf(entries: readonly object[], options: Partial<ImportOpt
   const store = new KeyStore();
   const dependencies = store.reading();
   await importInto(store, fileOf(entries), options, dependencies);
-  return dependencies.onWarning.mock.calls.flat();
+  return warningsIn(dependencies.onWarning.mock.calls).flat(2);
 }
 
 it('import does not warn of a slash if it puts a folder before keys without a slash', async () => {

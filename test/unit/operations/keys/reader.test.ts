@@ -1,6 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { ClusterAccess } from '../../../../src/operations/index.ts';
 import { connectToCurrent, openKeyReader } from '../../../../src/operations/keys/index.ts';
+import { warningsIn } from '../../../support/advice.ts';
 import { bytes, KeyStore, refusalOf, rpcError, text, unavailable } from '../../../support/fakes/key-store.ts';
 
 const key = bytes('k');
@@ -24,7 +25,7 @@ describe('openKeyReader', () => {
       "hint: --consistency=s reads a member's data even if it is out of date; to see the cause: etcdctl doctor",
     ]);
     expect(await (await openKeyReader(dependencies, key, true)).range({ key })).toMatchObject({ count: 1n });
-    expect(dependencies.onWarning.mock.calls).toEqual([[doubt]]);
+    expect(warningsIn(dependencies.onWarning.mock.calls)).toEqual([[doubt]]);
   });
 
   it.each([14, 4])('a key reader switches to another member once after gRPC status %i', async (code) => {
@@ -118,7 +119,7 @@ describe('connectToCurrent', () => {
     expect((await connectToCurrent(access, key, onWarning)) === b.client).toBe(true);
     a.before = b.before = withoutQuorum;
     expect((await connectToCurrent(access, key, onWarning)) === a.client).toBe(true);
-    expect(onWarning.mock.calls).toEqual([[expect.stringContaining('a is at revision 2')]]);
+    expect(warningsIn(onWarning.mock.calls)).toEqual([[expect.stringContaining('a is at revision 2')]]);
     expect(b.client.requests('cluster.memberList')).toEqual([]);
   });
 });

@@ -4,6 +4,7 @@ import { onRelease } from '../../../../src/base/index.ts';
 import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
 import { createInspector } from '../../../../src/operations/cluster/index.ts';
 import { type MirrorOptions, runMirror } from '../../../../src/operations/mirror/index.ts';
+import { textOf } from '../../../support/advice.ts';
 import { bytes, KeyStore, memorySpool, refusalOf } from '../../../support/fakes/key-store.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 
@@ -32,7 +33,7 @@ export function scene(from = new KeyStore(original), to = new KeyStore(), gather
     sleep: (_, signal) => new Promise((resolve) => (signal ? sleepers.push(resolve) : setImmediate(resolve))),
     gatherMs,
     progress,
-    onWarning: (text) => warnings.push(text),
+    onWarning: ({ text }) => warnings.push(textOf(text)),
   };
   const defaults = { prefix: bytes('p/'), destPrefix: bytes('q/'), revision: 0n, maxTxnOps: 128, resync: false };
   const run = (options: Partial<MirrorOptions> = {}) =>

@@ -2,7 +2,7 @@
 import { Readable } from 'node:stream';
 import { callbackify } from 'node:util';
 import zlib from 'node:zlib';
-import { type File, messageOf, printable, readFully, readFullyAsync } from '../../../../base/index.ts';
+import { type File, messageOf, onRelease, printable, readFully, readFullyAsync } from '../../../../base/index.ts';
 import { SnapshotError } from '../../errors.ts';
 import { paxSparseFile, withoutGnuSparse } from './sparse.ts';
 
@@ -37,6 +37,7 @@ export async function* inflate(
   // If the input is truncated, zlib fails on its last write and drops that write's output. Send an empty last write, so
   // that no data is lost.
   source.on('end', () => inflater.write(Buffer.alloc(0), () => inflater.end()));
+  using _source = onRelease(() => source.destroy());
   try {
     const output: AsyncIterable<Buffer> = source.pipe(inflater, { end: false });
     yield* output;
@@ -44,8 +45,6 @@ export async function* inflate(
     // After an error, the stream's iterator omits the output that is still buffered, so read that output directly.
     for (let rest: unknown = inflater.read(); rest instanceof Buffer; rest = inflater.read()) yield rest;
     throw error;
-  } finally {
-    source.destroy();
   }
 }
 

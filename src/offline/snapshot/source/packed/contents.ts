@@ -6,7 +6,9 @@ import {
   type InputLimit,
   InputLimitError,
   inputLimits,
+  onRelease,
   peek,
+  workError,
 } from '../../../../base/index.ts';
 import type { TemporarySpace } from '../../../../base/files/temporary-space.ts';
 import { SnapshotError } from '../../errors.ts';
@@ -73,12 +75,8 @@ export async function* contentsOf(source: SnapshotSource, options: UnpackOptions
     yield* unpacker.open({ ...whole, chunks: unpacker.own(source) }, 0);
     return;
   }
-  const file = options.files.open(source, 'read');
-  try {
-    yield* unpacker.open({ ...whole, chunks: unpacker.own(chunksOf(file)) }, 0, source);
-  } finally {
-    file.close();
-  }
+  using file = options.files.open(source, 'read');
+  yield* unpacker.open({ ...whole, chunks: unpacker.own(chunksOf(file)) }, 0, source);
 }
 
 async function* decompress(
@@ -148,18 +146,11 @@ class Unpacker {
   ): AsyncGenerator<Content, undefined> {
     const { files } = this.#options;
     const stored = path === undefined ? await spool(files, chunks, this.#options) : { path, files, remove() {} };
-    try {
-      const file = stored.files.open(stored.path, 'read');
-      try {
-        const before = this.#files;
-        yield* this.#each(archive, filesInZip(file), depth);
-        if (this.#options.onDamage && this.#files === before) yield* this.#each(archive, filesInCutZip(file), depth);
-      } finally {
-        file.close();
-      }
-    } finally {
-      stored.remove();
-    }
+    using _copy = onRelease(() => stored.remove());
+    using file = stored.files.open(stored.path, 'read');
+    const before = this.#files;
+    yield* this.#each(archive, filesInZip(file), depth);
+    if (this.#options.onDamage && this.#files === before) yield* this.#each(archive, filesInCutZip(file), depth);
   }
 
   async *#each(archive: Packed, list: AsyncIterable<ArchivedFile>, depth: number): AsyncGenerator<Content, undefined> {
@@ -189,7 +180,8 @@ class Unpacker {
         signal?.throwIfAborted();
         yield item;
       }
-    } catch (cause) {
+    } catch (thrown) {
+      const cause = workError(thrown);
       signal?.throwIfAborted();
       const isKnown = [SnapshotError, FileError, InputLimitError].some((type) => cause instanceof type);
       if (isKnown || cause === this.#sourceError) throw cause;

@@ -95,13 +95,9 @@ export const formatOfFile = (files: FileSystem, path: string): Format | undefine
   files.stat(path)?.kind === 'file' ? formatOf(headOf(files, path, HEAD_BYTES)) : undefined;
 
 export function headOf(files: FileSystem, path: string, bytes: number): Buffer {
-  const file = files.open(path, 'read');
-  try {
-    const head = Buffer.alloc(Math.min(bytes, file.size()));
-    return head.subarray(0, readFully(file, head, 0));
-  } finally {
-    file.close();
-  }
+  using file = files.open(path, 'read');
+  const head = Buffer.alloc(Math.min(bytes, file.size()));
+  return head.subarray(0, readFully(file, head, 0));
 }
 
 export const startsLikeDatabase = (head: Buffer): boolean =>

@@ -1,6 +1,15 @@
 /** Extracts the single snapshot from a stream or a packed file. */
 import { dirname, join } from 'node:path';
-import { advice, type Advice, chain, etcdutl, type FileSystem, printable, shellWord } from '../../../../base/index.ts';
+import {
+  advice,
+  type Advice,
+  chain,
+  etcdutl,
+  type FileSystem,
+  onRelease,
+  printable,
+  shellWord,
+} from '../../../../base/index.ts';
 import { OperationError } from '../../../../base/operation-error.ts';
 import { SnapshotError } from '../../errors.ts';
 import { hasDigest } from '../digest.ts';
@@ -117,6 +126,9 @@ export async function withUnpacked<T>(
   const spools = new Map<string, Spool>();
   const damage = new Map<string, string>();
   const real = (path: string): Pick<Spool, 'path' | 'files'> => spools.get(path) ?? { path, files };
+  using _spools = onRelease(() => {
+    for (const each of spools.values()) each.remove();
+  });
   try {
     for (const path of new Set(paths)) {
       if (!formatOfFile(files, path)?.reader) continue;
@@ -130,8 +142,6 @@ export async function withUnpacked<T>(
     if (!(error instanceof OperationError) || error.reason !== 'nothing-found') throw error;
     // `work` has seen only the unpacked bytes, so it cannot know that the data may have been in the lost part.
     throw new OperationError(error.reason, error.message, { details: [...damage.values()], cause: error });
-  } finally {
-    for (const each of spools.values()) each.remove();
   }
 }
 
