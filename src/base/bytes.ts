@@ -64,9 +64,6 @@ export const asBuffer = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer,
 /** Converts bytes to a string with one character per byte, for maps and sets. These strings sort in byte order. */
 export const latin1 = (bytes: Uint8Array): string => asBuffer(bytes).toString('latin1');
 
-/** Returns the bytes as lower-case hex, two digits each: `666f6f`. */
-export const hexOf = (bytes: Uint8Array): string => asBuffer(bytes).toString('hex');
-
 // With this table, a dump with --hex takes half the time of a replacement in the result of `toHex`. It is created on
 // first use, because most commands do not need it.
 let escapes: readonly string[] | undefined;

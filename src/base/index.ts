@@ -12,7 +12,6 @@ export {
   encodeUint64,
   equalBytes,
   hexEscape,
-  hexOf,
   latin1,
   NO_BYTES,
   prefixEnd,

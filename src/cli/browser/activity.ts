@@ -1,5 +1,4 @@
-import { messageOf } from '../../base/index.ts';
-import { sleep } from '../../operations/cluster/index.ts';
+import { messageOf, sleep } from '../../base/index.ts';
 import type { Event } from '../../protocol/wire/index.ts';
 import { entryOf, idOf, type LiveSource } from './source.ts';
 

@@ -1,7 +1,6 @@
 import { type AdviceText } from '../io/adviser.ts';
-import type { FileSystem } from '../../base/index.ts';
+import { type FileSystem, sleep } from '../../base/index.ts';
 import type { EncryptionConfig } from '../../ecosystem/kubernetes/index.ts';
-import { sleep } from '../../operations/cluster/index.ts';
 import { Activity, type Change } from './activity.ts';
 import { findFirstLevel, type FirstLevel } from './first-level.ts';
 import { fit, type Line, type Span, span, wrapLine } from './line.ts';

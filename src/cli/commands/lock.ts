@@ -5,6 +5,7 @@ import {
   explained,
   formatMs,
   hint,
+  onRelease,
   printable,
   rawText,
   systemClock,
@@ -99,6 +100,7 @@ async function run(context: Context, { name, ttlSeconds, waitMs, exec }: Options
     leaveBounds: () => lastBounds,
     enter,
   };
+  using _timer = onRelease(() => cancelTimer?.());
   try {
     await holding(context, wait, (held) => {
       cancelTimer?.();
@@ -122,8 +124,6 @@ async function run(context: Context, { name, ttlSeconds, waitMs, exec }: Options
       `another client ${after && 'still '}holds the lock ${printable(name)}${after}`,
       { details: isOther ? obstacleLines(name, found) : [], cause },
     );
-  } finally {
-    cancelTimer?.();
   }
 }
 

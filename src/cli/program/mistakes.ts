@@ -2,7 +2,7 @@
  * Refuses the words that Go's tools drop in silence: a surplus argument, and a flag with a typographic dash. A script may
  * rely on that leniency, but only in a line that Go accepts. The numbers come from the usage line, so that no command is left out.
  */
-import { hint, type Message } from '../../base/index.ts';
+import { counted, hint, type Message } from '../../base/index.ts';
 import { badArgs } from '../errors/errors.ts';
 import type { FlagSpecs } from '../flags/index.ts';
 import { dashText, flagKeyOf, mistypedFlag } from '../flags/typographic-dash.ts';
@@ -80,7 +80,7 @@ export function refuseSurplus(name: string, usage: string, surplus: readonly str
     (word === 'true' && argv.every((each, at) => each !== word || /^--[\w-]+$/.test(argv[at - 1] ?? '')));
   const count = surplus.filter((word) => !isHarmless(word)).length;
   if (count === 0) return;
-  throw badArgs(`${name} has ${count === 1 ? '1 argument' : `${count} arguments`} too many: nothing was done`, [
+  throw badArgs(`${name} has ${counted(count, 'argument')} too many: nothing was done`, [
     `usage: ${name} ${usage}`.trim(),
     ...(HINTS[name] ? [HINTS[name]] : []),
   ]);

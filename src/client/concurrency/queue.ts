@@ -147,25 +147,21 @@ export async function untilDeleted(
   signal: AbortSignal,
   { trustsEvent = false } = {},
 ): Promise<void> {
-  const stop = childController(signal);
+  using stop = childController(signal);
   const bounds = { signal: stop.signal };
   const isGone = async (): Promise<boolean> => {
     const { kvs } = await untilAnswered(() => client.kv.range(withoutValue(key), bounds), bounds);
     return !kvs.some(isSame);
   };
-  try {
-    await new Promise<void>((resolve, reject) => {
-      const resolveIfGone = async (): Promise<void> => {
-        if (await isGone()) resolve();
-      };
-      // The watch does not await the reads, so that a stuck read cannot delay the news of a deletion.
-      const startRead = (): void => void resolveIfGone().catch(reject);
-      const listener = { onWatching: startRead, onDeletion: trustsEvent ? resolve : startRead };
-      watchDeletions(client, key, stop.signal, listener).catch(reject);
-    });
-  } finally {
-    stop.abort();
-  }
+  await new Promise<void>((resolve, reject) => {
+    const resolveIfGone = async (): Promise<void> => {
+      if (await isGone()) resolve();
+    };
+    // The watch does not await the reads, so that a stuck read cannot delay the news of a deletion.
+    const startRead = (): void => void resolveIfGone().catch(reject);
+    const listener = { onWatching: startRead, onDeletion: trustsEvent ? resolve : startRead };
+    watchDeletions(client, key, stop.signal, listener).catch(reject);
+  });
 }
 
 interface DeletionListener {
@@ -206,7 +202,7 @@ export async function holdPlace<T>(
 ): Promise<T> {
   const { session, key } = place;
   if (signal?.aborted) throw interrupted();
-  const waiting = childController(signal, session.lost);
+  using waiting = childController(signal, session.lost);
   try {
     const result = await wait(waiting.signal);
     // The lease may have expired at the moment when this key became the oldest.
@@ -217,8 +213,6 @@ export async function holdPlace<T>(
     await withdraw(session, key);
     if (session.lost.aborted) throw expired();
     throw signal?.aborted ? interrupted() : error;
-  } finally {
-    waiting.abort();
   }
 }
 

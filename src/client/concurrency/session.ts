@@ -31,8 +31,8 @@ export class Session {
     this.lease = lease;
     this.ttlSeconds = ttlSeconds;
     this.#expiry = expiry;
-    let settle: (isRenewed: boolean) => void;
-    this.firstRenewal = new Promise((resolve) => (settle = resolve));
+    const { promise, resolve: settle } = Promise.withResolvers<boolean>();
+    this.firstRenewal = promise;
     this.#renewal = this.#renew(expiry, () => settle(true)).then(() => settle(false));
   }
 

@@ -40,7 +40,6 @@ export {
   groupByCluster,
   viewEndpoint,
 } from './separate-clusters.ts';
-export { sleep } from '../../base/index.ts';
 export {
   type MemberStatus,
   memberStatus,

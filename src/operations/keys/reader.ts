@@ -173,7 +173,7 @@ export class KeyReader {
 
   async #read(member: SourceMember, page: Init<RangeRequest>, avoidsCache: boolean): Promise<PackedRange> {
     if (this.#isSerializable && !(avoidsCache && member.isCurrent)) return this.#send(member, page, true);
-    const done = childController(this.#dependencies.signal);
+    using done = childController(this.#dependencies.signal);
     const linearizable = this.#send(member, page, false, done.signal);
     const whenOverdue = async (): Promise<PackedRange> => {
       const overdueMs = Math.min(OVERDUE_MS, this.#dependencies.access.requestTimeoutMs / 4);
@@ -191,11 +191,7 @@ export class KeyReader {
       }
       return linearizable;
     };
-    try {
-      return await Promise.race([linearizable, whenOverdue()]);
-    } finally {
-      done.abort();
-    }
+    return await Promise.race([linearizable, whenOverdue()]);
   }
 
   #hasQuorum(

@@ -16,26 +16,22 @@ const locks = exempt('a single copy leaves locks out as it reads them, and a run
 /** @throws the errors of `admitWrites` */
 export async function admitMirror(deps: MirrorDependencies, mirror: Mirror, options: MirrorOptions): Promise<void> {
   const { source, destination, rename } = mirror;
-  const spool = new Spool(deps.spool);
+  using spool = new Spool(deps.spool);
   async function admit(writes: Omit<Parameters<typeof admitWrites>[1], 'locks'>): Promise<void> {
     const admission = await admitWrites(deps, { ...writes, locks }, options);
     for (const each of admission.objects?.warnings ?? []) deps.onWarning(each);
     await admission.confirm();
   }
-  try {
-    const changes = new SpooledList(changePacking, spool);
-    // A whole registry is a state that Kubernetes has been in, so only a part of a registry is checked.
-    if (isInRegistry(destination.prefix.subarray(0, -1))) {
-      for await (const { key, original, copy } of pairs(await source.read(), await destination.read(), rename))
-        if (original !== undefined || options.resync) changes.push(changeOf(key, copy, original));
-    }
-    const store = () => storeOn(destination.client, deps.destination, destination.range);
-    await admit({ names: await namesOf(source, destination.prefix), objects: { store, changes: changes.items() } });
-    if (options.resync)
-      await admit({ names: await namesOf(destination, destination.prefix), objects: exempt('they were just checked') });
-  } finally {
-    spool.close();
+  const changes = new SpooledList(changePacking, spool);
+  // A whole registry is a state that Kubernetes has been in, so only a part of a registry is checked.
+  if (isInRegistry(destination.prefix.subarray(0, -1))) {
+    for await (const { key, original, copy } of pairs(await source.read(), await destination.read(), rename))
+      if (original !== undefined || options.resync) changes.push(changeOf(key, copy, original));
   }
+  const store = () => storeOn(destination.client, deps.destination, destination.range);
+  await admit({ names: await namesOf(source, destination.prefix), objects: { store, changes: changes.items() } });
+  if (options.resync)
+    await admit({ names: await namesOf(destination, destination.prefix), objects: exempt('they were just checked') });
 }
 
 /** Counts the keys in and beside the folder that the prefix may stand for. */

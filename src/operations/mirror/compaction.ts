@@ -4,6 +4,7 @@
  */
 import { hint, quote, warning, type Warning } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
+import { retry } from '../../base/waiting/retry.ts';
 import { isCompacted } from '../../client/pages/pages.ts';
 import { SideError } from './side.ts';
 
@@ -19,21 +20,16 @@ const COPY_AGAIN_HINTS = [
 export const isSourceCompacted = (error: unknown): boolean =>
   error instanceof SideError && error.side === 'source' && isCompacted(error.cause);
 
-/** Repeats work whose revision of the source gets compacted. @throws OperationError `compacted` */
-export async function retryIfCompacted<T>(work: () => Promise<T>): Promise<T> {
-  for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
-    try {
-      return await work();
-    } catch (error) {
-      if (!isSourceCompacted(error)) throw error;
-    }
-  }
-  throw new OperationError('compacted', 'the copy is incomplete: the source is compacted faster than it can be read', {
+const compactedTooOften = (): OperationError =>
+  new OperationError('compacted', 'the copy is incomplete: the source is compacted faster than it can be read', {
     details: [
       hint`let the source keep its history for longer, or mirror smaller prefixes, and run the same command again`,
     ],
   });
-}
+
+/** Repeats work whose revision of the source gets compacted. @throws OperationError `compacted` */
+export const retryIfCompacted = <T>(work: () => Promise<T>): Promise<T> =>
+  retry({ attempts: MAX_ATTEMPTS, when: isSourceCompacted, exhausted: compactedTooOften }, () => work());
 
 /** The error of a mirror without a checkpoint whose watch has lost changes. @param message etcd's message */
 export const changesCompacted = (message: string): OperationError =>

@@ -120,6 +120,10 @@ export class FirstCopy {
     this.#spool.close();
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   /** Yields the keys of the source. After a compaction, it reads the remaining keys at the latest revision. */
   async *#originals(): AsyncGenerator<KeyValue, undefined> {
     const { source } = this.#mirror;

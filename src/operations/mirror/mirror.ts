@@ -30,15 +30,11 @@ export async function runMirror(dependencies: MirrorDependencies, options: Mirro
   if (options.revision > 1n) return follow(mirror, options.revision, { isGiven: true });
   // Go's own mirror passes no guard.
   if (options.once) await admitMirror(dependencies, mirror, options);
-  const copy = new FirstCopy(mirror, dependencies.spool);
-  try {
-    const revision = await copy.run();
-    if (!options.once) return await follow(mirror, revision + 1n, { copy });
-    copy.warnAboutLocks();
-    await copy.warnAboutOtherKeys();
-  } finally {
-    copy.close();
-  }
+  using copy = new FirstCopy(mirror, dependencies.spool);
+  const revision = await copy.run();
+  if (!options.once) return await follow(mirror, revision + 1n, { copy });
+  copy.warnAboutLocks();
+  await copy.warnAboutOtherKeys();
 }
 
 interface Following {

@@ -131,14 +131,10 @@ export class PendingWrites {
 
   /** Reads at most that many bytes, by default the last ones. */
   #bytes(length: number, at?: number): Buffer {
-    const file = this.#files.open(this.#path, 'read');
-    try {
-      const bytes = Buffer.alloc(Math.min(file.size(), length));
-      readFully(file, bytes, at ?? file.size() - bytes.length);
-      return bytes;
-    } finally {
-      file.close();
-    }
+    using file = this.#files.open(this.#path, 'read');
+    const bytes = Buffer.alloc(Math.min(file.size(), length));
+    readFully(file, bytes, at ?? file.size() - bytes.length);
+    return bytes;
   }
 
   /** Returns a test for a line. A first copy may have more keys than a Set can hold. */

@@ -1,4 +1,4 @@
-import { Deadline, etcdctl, hexOf, hint, type Message, quote, rawText, warning } from '../../base/index.ts';
+import { Deadline, etcdctl, hint, type Message, quote, rawText, warning } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { PastReader, storeOn } from '../history/index.ts';
@@ -212,7 +212,7 @@ export class Session {
 
   #prefixes() {
     const { source, destination } = this.#mirror;
-    return { prefix: hexOf(source.range.key), dest_prefix: hexOf(destination.range.key) };
+    return { prefix: source.range.key.toHex(), dest_prefix: destination.range.key.toHex() };
   }
 }
 

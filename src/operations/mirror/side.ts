@@ -1,5 +1,6 @@
 import { hint, type KeyRange, prefixRange } from '../../base/index.ts';
 import type { SpoolOptions } from '../../base/files/spool.ts';
+import { retry } from '../../base/waiting/retry.ts';
 import { type CallBounds, type Client, ClientError } from '../../client/index.ts';
 import { eachKey, isCompacted, isLate, type PagesRequest, readPages, retriedPage } from '../../client/pages/pages.ts';
 import { readAhead } from '../../client/pages/read-ahead.ts';
@@ -94,16 +95,13 @@ export class Side {
   }
 
   /** Like `kv`, but repeats an unanswered read, because a proxy may have sent it to a member without a quorum. */
-  async #read<T extends { readonly header: ResponseHeader | undefined }>(
+  #read<T extends { readonly header: ResponseHeader | undefined }>(
     request: (kv: Client['kv'], bounds: CallBounds, isRetry: boolean) => Promise<T>,
   ): Promise<T> {
-    for (let attempt = 1; ; attempt++) {
-      try {
-        return await this.kv((kv, bounds) => request(kv, bounds, attempt > 1));
-      } catch (error) {
-        if (!(error instanceof SideError && isLate(error.cause)) || attempt === MAX_READ_ATTEMPTS) throw error;
-      }
-    }
+    const when = (error: unknown): boolean => error instanceof SideError && isLate(error.cause);
+    return retry({ attempts: MAX_READ_ATTEMPTS, when }, (attempt) =>
+      this.kv((kv, bounds) => request(kv, bounds, attempt > 1)),
+    );
   }
 
   saw(revision: bigint): void {

@@ -85,8 +85,7 @@ function byRevision(events: readonly Event[], rename: Rename): Map<bigint, Chang
   const revisions = new Map<bigint, Map<string, Change>>();
   for (const { type, kv } of events) {
     if (kv === undefined) continue;
-    const changes = revisions.get(kv.mod_revision) ?? new Map<string, Change>();
-    revisions.set(kv.mod_revision, changes);
+    const changes = revisions.getOrInsertComputed(kv.mod_revision, () => new Map());
     changes.set(rawText(kv.key), {
       key: rename(kv.key),
       value: type === Event_EventType.DELETE ? undefined : kv.value,

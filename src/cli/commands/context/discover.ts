@@ -1,3 +1,4 @@
+import { hostOf, isLoopback } from '../../../base/etcd/member-urls.ts';
 import { cause, hint } from '../../../base/index.ts';
 import {
   type ClusterIdentity,
@@ -11,7 +12,7 @@ import { configOf } from '../../command-parts/other-connection.ts';
 import { type Connection, type EndpointList, includesEndpoint, shownEndpoint } from '../../connection/index.ts';
 import { commandError } from '../../errors/errors.ts';
 
-const loopback = /^\w+:\/\/(localhost|127\.|\[::1\])/;
+const isOnLoopback = (url: string): boolean => isLoopback(hostOf(url));
 
 /**
  * Under an alias, the typed `--endpoints` add up with the alias's, and the context would mix two clusters.
@@ -44,7 +45,7 @@ export async function discoverMembers(context: Context, connection: Connection):
   const client = await context.connect(config);
   const { members } = await client.cluster.memberList({ linearizable: true }, context.freshBounds());
   const voters = members.filter(({ isLearner }) => !isLearner);
-  const urls = voters.flatMap(({ clientURLs }) => clientURLs.find((url) => !loopback.test(url)) ?? clientURLs[0] ?? []);
+  const urls = voters.flatMap(({ clientURLs }) => clientURLs.find((url) => !isOnLoopback(url)) ?? clientURLs[0] ?? []);
   if (urls.length === 0) throw commandError('no voting member has a client URL');
   const { endpoints: given = [] } = connection;
   const others = given.filter((endpoint) => !includesEndpoint(urls, endpoint));
@@ -62,7 +63,7 @@ export async function discoverMembers(context: Context, connection: Connection):
   const ofMembers = urls.filter((url) => !foreign.includes(url));
   if (ofMembers.some((url) => same.includes(url))) return { endpoints: ofMembers, undialed: reached };
   // The members are on other machines, so their loopback URLs would lead to any etcd that is started here.
-  return { endpoints: [...ofMembers.filter((url) => !loopback.test(url)), ...reached], undialed: [] };
+  return { endpoints: [...ofMembers.filter((url) => !isOnLoopback(url)), ...reached], undialed: [] };
 }
 
 /** Returns the endpoints that answer for this cluster, and the endpoints that answer for another cluster. */

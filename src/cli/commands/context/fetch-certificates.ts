@@ -122,7 +122,7 @@ function check(context: Context, { cacert, cert, key }: FileContents): void {
   if (certificate === undefined) return;
   if (privateKey !== undefined && !certificate.checkPrivateKey(privateKey))
     throw unusable('the key does not match the certificate');
-  if (Date.parse(certificate.validTo) < Date.now())
+  if (certificate.validToDate.getTime() < Date.now())
     context.report(warning`the certificate expired on ${certificate.validTo}; renew it on the node and fetch it again`);
 }
 

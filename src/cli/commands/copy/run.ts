@@ -1,4 +1,12 @@
-import { hint, type Message, printable, type ShellCommand, type Warning, warning } from '../../../base/index.ts';
+import {
+  hint,
+  type Message,
+  plural,
+  printable,
+  type ShellCommand,
+  type Warning,
+  warning,
+} from '../../../base/index.ts';
 import { Spool } from '../../../base/files/spool.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import {
@@ -107,7 +115,7 @@ function requireComplete({ options, existing, locks, equal }: CopyPlan, ending: 
     const newKeys = remaining - existing.count - locks.count - (contended?.count ?? 0);
     const mayContinue = newKeys > 0 || contendedLines.length > 0;
     throw commandError(
-      `${keyCount(remaining)} ${remaining === 1 ? 'stays' : 'stay'} at the source ${printable(options.source)}`,
+      `${keyCount(remaining)} ${plural(remaining, 'stays', 'stay')} at the source ${printable(options.source)}`,
       [
         ...existing.lines('targets that exist'),
         ...(locks.count > 0 ? [`keys of locks or elections: ${locks.count}`] : []),

@@ -1,5 +1,6 @@
 /** Fills in the columns of `endpoint status` that old etcd releases do not report. */
-import { setTimeout as sleep } from 'node:timers/promises';
+
+import { sleep, systemClock } from '../../../base/index.ts';
 import type { Client } from '../../../client/index.ts';
 import {
   createInspector,
@@ -37,7 +38,9 @@ export async function completeStatus(
   const access = { ...clusterAccess(context), ...(sizesMs && { requestTimeoutMs: sizesMs }) };
   const readSizes = (): Promise<MemberStatus> => {
     const sizes = withSizes({ access, inspector: createInspector(context.settings.client) }, { endpoint, status });
-    return sizesMs === undefined ? sizes : Promise.race([sizes, sleep(sizesMs, status, { ref: false })]);
+    return sizesMs === undefined
+      ? sizes
+      : Promise.race([sizes, sleep(sizesMs, undefined, systemClock).then(() => status)]);
   };
   const [{ dbSizeInUse = 0n, dbSizeQuota = 0n }, { alarms }] = await Promise.all([
     lacksSize ? readSizes() : status,

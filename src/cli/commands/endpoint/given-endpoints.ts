@@ -26,7 +26,7 @@ export async function withGivenEndpoints(
   const failures = new Map<string, ClientError>();
   const given = { endpoints, directory, groups: [], failures };
   if (endpoints.length < 2) return { ...(await check()), given };
-  const done = childController();
+  using done = childController();
   const unfinished = new Set<string>();
   const onUnfinished = (...pair: string[]): void =>
     void unfinished.add(
@@ -50,19 +50,14 @@ export async function withGivenEndpoints(
     ended.catch(() => undefined); // thrown below, unless the check fails anyway
     return { url, ended };
   });
-  try {
-    const round = await check();
-    // A check that fails anyway does not wait for a silent endpoint, so that `--wait` can try again in time.
-    const hasAnswered = (url: string): boolean =>
-      round.findings.some((each) => each.endpoint === url && each.hasQuorum);
-    await Promise.all(
-      comparisons.flatMap(({ url, ended }) => (round.hasEnoughHealthy || hasAnswered(url) ? [ended] : [])),
-    );
-    const found = await groups;
-    return { ...round, missed: [...round.missed, ...unfinished], given: { ...given, groups: found } };
-  } finally {
-    done.abort();
-  }
+  const round = await check();
+  // A check that fails anyway does not wait for a silent endpoint, so that `--wait` can try again in time.
+  const hasAnswered = (url: string): boolean => round.findings.some((each) => each.endpoint === url && each.hasQuorum);
+  await Promise.all(
+    comparisons.flatMap(({ url, ended }) => (round.hasEnoughHealthy || hasAnswered(url) ? [ended] : [])),
+  );
+  const found = await groups;
+  return { ...round, missed: [...round.missed, ...unfinished], given: { ...given, groups: found } };
 }
 
 function sharingOneDeadline(access: ClusterAccess, inspector: Inspector, signal: AbortSignal): MetricsDependencies {

@@ -1,5 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import { asMessage, Deadline } from '../../../base/index.ts';
+import { asMessage, Deadline, sleep } from '../../../base/index.ts';
 import { ClientError } from '../../../client/index.ts';
 import type { Run } from '../../io/run.ts';
 import { statusLine } from '../../io/status-line.ts';
@@ -24,34 +23,29 @@ export async function repeatRounds(
 ): Promise<Verdict> {
   if (waitMs <= 0) return check(Deadline.never);
   const end = Deadline.after(waitMs, 'wait');
-  const line = statusLine(run);
+  using line = statusLine(run);
   let previous: Verdict | undefined;
   // The end of the time may cut off the answers that show the other cluster.
   const isCutOff = (): boolean => end.remainingMs() < shortestRoundMs;
-  try {
-    for (;;) {
-      const next = Deadline.after(everyMs);
-      const isLast = (): boolean => end.remainingMs() <= next.remainingMs() + shortestRoundMs;
-      try {
-        const round = await check(end);
-        if (previous?.state === 'split' && isCutOff()) return previous;
-        previous = round;
-        // Waiting cannot make an empty entry healthy.
-        if (round.state === 'healthy' || isLast() || round.findings.some(({ endpoint }) => endpoint === ''))
-          return round;
-        const reason = round.missed[0] ?? round.details[0] ?? round.findings.find(({ error }) => error !== '')?.error;
-        line.show(`waiting: ${run.adviser.messageText(asMessage(reason ?? ''))}`);
-      } catch (error) {
-        // Fetching the member list may fail while the servers are still starting, so a failed request is retried until
-        // the time is up.
-        if (!(error instanceof ClientError) || error.kind !== 'rpc') throw error;
-        if (previous?.state === 'split' && isCutOff()) return previous;
-        if (isLast()) throw error;
-        line.show(`waiting: ${error.summary()}`);
-      }
-      await sleep(next.remainingMs());
+  for (;;) {
+    const next = Deadline.after(everyMs);
+    const isLast = (): boolean => end.remainingMs() <= next.remainingMs() + shortestRoundMs;
+    try {
+      const round = await check(end);
+      if (previous?.state === 'split' && isCutOff()) return previous;
+      previous = round;
+      // Waiting cannot make an empty entry healthy.
+      if (round.state === 'healthy' || isLast() || round.findings.some(({ endpoint }) => endpoint === '')) return round;
+      const reason = round.missed[0] ?? round.details[0] ?? round.findings.find(({ error }) => error !== '')?.error;
+      line.show(`waiting: ${run.adviser.messageText(asMessage(reason ?? ''))}`);
+    } catch (error) {
+      // Fetching the member list may fail while the servers are still starting, so a failed request is retried until
+      // the time is up.
+      if (!(error instanceof ClientError) || error.kind !== 'rpc') throw error;
+      if (previous?.state === 'split' && isCutOff()) return previous;
+      if (isLast()) throw error;
+      line.show(`waiting: ${error.summary()}`);
     }
-  } finally {
-    line.clear();
+    await sleep(next.remainingMs());
   }
 }

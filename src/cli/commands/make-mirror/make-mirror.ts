@@ -1,4 +1,4 @@
-import { type Message, sleep, warning } from '../../../base/index.ts';
+import { type Message, onRelease, sleep, warning } from '../../../base/index.ts';
 import { type Advice, forOtherCluster, withOtherFlags } from '../../../base/advice/advice.ts';
 import { tryLockFile } from '../../../base/files/file-lock.ts';
 import { callerFiles } from '../../process/sudo.ts';
@@ -29,11 +29,7 @@ function explainSide({ side, cause: error }: SideError, forDestination: (text: A
     cause: side === 'destination' ? inDestinationFlags(cause) : cause,
     ...(hint !== undefined && { hint: reword(hint) }),
   }));
-  return new ClientError(error.kind, error.message, {
-    ...(error.code !== undefined && { code: error.code }),
-    explanations: [{ cause: `the error comes from the ${side}` }, ...explanations],
-    cause: error,
-  });
+  return error.with({ explanations: [{ cause: `the error comes from the ${side}` }, ...explanations], cause: error });
 }
 
 const renamedFlags = /--(cert|key|cacert|user|password|insecure-transport)\b(?: \(ETCDCTL_[A-Z_]+\))?/g;
@@ -154,6 +150,7 @@ async function run(context: Context, options: Options): Promise<void> {
     onWarning: (message: Message): void => context.report(message),
     user: userOf(context),
   };
+  using _progress = onRelease(() => progress.stop());
   try {
     const encryption = await readEncryptionConfig(options.guards.encryptionConfig);
     await runMirror(dependencies, { ...options.guards, ...options, encryption });
@@ -163,8 +160,6 @@ async function run(context: Context, options: Options): Promise<void> {
     const unfinished = progress.unfinishedCopy();
     if (unfinished !== undefined) context.report(warning`${unfinished}`);
     throw error instanceof SideError ? explainSide(error, reword) : error;
-  } finally {
-    progress.stop();
   }
 }
 

@@ -121,16 +121,12 @@ export class ContextStore {
     makeDirectoriesDurably(this.#files, dirname(path));
     // Without the lock, another process could protect the context between the read and the write.
     const { lockFile, notLocked } = await import('../../../base/files/file-lock.ts');
-    const lock = await lockFile(dirname(path), 'exclusive', LOCK_TIMEOUT_MS);
+    using lock = await lockFile(dirname(path), 'exclusive', LOCK_TIMEOUT_MS);
     if (!lock.held) this.warnings.push(notLocked('the contexts', 'a concurrent change of this context may be lost'));
-    try {
-      const isProtected = protect ?? this.isProtected(name);
-      replacePrivateText(this.#files, path, formatContext({ name, connection, knownAs, isProtected }));
-      if (holdsSecret(connection)) this.warnings.push(...exposureWarnings(this.#files, path));
-      return isProtected;
-    } finally {
-      lock.release();
-    }
+    const isProtected = protect ?? this.isProtected(name);
+    replacePrivateText(this.#files, path, formatContext({ name, connection, knownAs, isProtected }));
+    if (holdsSecret(connection)) this.warnings.push(...exposureWarnings(this.#files, path));
+    return isProtected;
   }
 
   /**

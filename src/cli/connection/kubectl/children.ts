@@ -3,7 +3,7 @@ import type { ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
 import process from 'node:process';
 import { CliError } from '../../errors/errors.ts';
-import { ignoresHangup, isFirstProcess } from '../../../base/index.ts';
+import { ignoresHangup, isFirstProcess, onRelease } from '../../../base/index.ts';
 
 const ENDING_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
 const endingSignals = ENDING_SIGNALS.filter((signal) => signal !== 'SIGHUP' || !ignoresHangup());
@@ -53,13 +53,12 @@ export async function deferSignals<T>(
     return [name, abort] as const;
   });
   for (const [name, listener] of listeners) process.on(name, listener);
-  try {
-    const result = await task(signal, interrupted);
-    signal.throwIfAborted();
-    return result;
-  } finally {
+  using _listeners = onRelease(() => {
     for (const [name, listener] of listeners) process.off(name, listener);
-  }
+  });
+  const result = await task(signal, interrupted);
+  signal.throwIfAborted();
+  return result;
 }
 
 /**

@@ -37,8 +37,7 @@ export class Forwards {
     const id = `${pod}:${port}`;
     const failure = this.#recent(id);
     if (failure !== undefined && this.#clock.nowMs() < failure.atMs + failure.backoffMs) throw failure.error;
-    const forward = this.#forwards.get(id) ?? this.#start(id, pod, port);
-    this.#forwards.set(id, forward);
+    const forward = this.#forwards.getOrInsertComputed(id, () => this.#start(id, pod, port));
     return (await forward).localPort;
   }
 

@@ -1,8 +1,8 @@
 /** Reads files of a node through a short-lived pod, for etcd images that have no program to read them. */
 import { randomBytes } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
+
 import type { JsonObject } from '../../../base/parse-json.ts';
-import { hint, messageOf, printable } from '../../../base/index.ts';
+import { hint, messageOf, printable, sleep } from '../../../base/index.ts';
 import { objectsAt, textAt } from '../../../ecosystem/kubernetes/fields.ts';
 import { readFromPod } from './certificates.ts';
 import { atExit, deferSignals } from './children.ts';

@@ -1,7 +1,7 @@
 /** Compares the hashes of the members' data at the latest revision that all of them have. */
-import { groupBy } from '../../../base/index.ts';
+import { groupBy, sleep } from '../../../base/index.ts';
 import { hasReason } from '../../../client/index.ts';
-import { followsLeader, sleep } from '../../cluster/index.ts';
+import { followsLeader } from '../../cluster/index.ts';
 import { answeringStates, answeringVoters, derived, type Facts } from './facts.ts';
 import { revisionGaps, revisionOf } from './progress.ts';
 

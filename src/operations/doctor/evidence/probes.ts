@@ -2,15 +2,10 @@
  * Closer inspections of one member. They take time or send extra requests, so checks use them only when they suspect a
  * problem.
  */
+import { sleep } from '../../../base/index.ts';
 import { ClientError, failedWith } from '../../../client/index.ts';
 import type { Sample } from '../../../client/inspect/index.ts';
-import {
-  type AnsweringMember,
-  findMetrics,
-  type MetricsDependencies,
-  requestFailure,
-  sleep,
-} from '../../cluster/index.ts';
+import { type AnsweringMember, findMetrics, type MetricsDependencies, requestFailure } from '../../cluster/index.ts';
 import { explainGrowth } from '../../growth/index.ts';
 import { memoize } from '../memoize.ts';
 

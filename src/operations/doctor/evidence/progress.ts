@@ -1,6 +1,6 @@
 /** How far each member has applied the log, and whether the same log has led to the same revision. */
-import { Deadline } from '../../../base/index.ts';
-import { type AnsweringMember, type MemberStatus, sleep } from '../../cluster/index.ts';
+import { Deadline, sleep } from '../../../base/index.ts';
+import type { AnsweringMember, MemberStatus } from '../../cluster/index.ts';
 import { answeringStates, answeringVoters, classified, type Facts } from './facts.ts';
 import { isExcused } from './reach.ts';
 

@@ -4,6 +4,7 @@
  */
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import { withoutScheme } from '../../../base/etcd/member-urls.ts';
+import { sleep } from '../../../base/index.ts';
 import {
   type AnsweringMember,
   findMetrics,
@@ -15,7 +16,6 @@ import {
   metricValue,
   observePeers,
   readDebugVars,
-  sleep,
   type Witness,
 } from '../../cluster/index.ts';
 import { isAutoTls } from './certificates/chains.ts';

@@ -1,9 +1,9 @@
 /** When `doctor` compares the members' hashes although nobody has asked for it, and what may name a member. */
 import { expect, it } from 'vitest';
+import { sleep } from '../../../../src/base/index.ts';
 import { type DoctorOptions, optionalChecks, runDoctor } from '../../../../src/operations/doctor/index.ts';
 import { warning } from '../../../../src/operations/doctor/cause.ts';
 import { dataDiffer } from '../../../../src/operations/doctor/causes/divergence.ts';
-import { sleep } from '../../../../src/operations/cluster/index.ts';
 import { denied, finish, SimulatedCluster } from '../cluster/simulated-cluster.ts';
 
 const roomy = (size = 3) => new SimulatedCluster(size).set({ status: { dbSizeQuota: 2_000_000_000n } });
