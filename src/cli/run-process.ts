@@ -9,7 +9,7 @@ import { runOn } from './io/run.ts';
 import { originalArguments, originalEnvironment } from './process/arguments.ts';
 import type { CommandNode } from './program/command-node.ts';
 import { main } from './main.ts';
-import { outputFailed } from './process/outputs.ts';
+import { outputs } from './process/outputs.ts';
 import { prepareExit, processIo } from './process/process-io.ts';
 
 /** Other commands need not spend time on their descriptors. An argument with one of these names costs only that time. */
@@ -36,7 +36,7 @@ async function runAndExit(tool: CommandNode): Promise<never> {
   let exitCode: number;
   try {
     const command = main(tool, originalArguments(process.argv.slice(2)), processIo(originalEnvironment(process.env)));
-    exitCode = await Promise.race([command, outputFailed]);
+    exitCode = await Promise.race([command, outputs.failed]);
   } catch (error) {
     const { reportError } = await import('./program/report-error.ts');
     ({ exitCode } = await reportError(runOn(processIo()), error, process.argv.slice(2)));

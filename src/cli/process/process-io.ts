@@ -2,15 +2,8 @@ import { childController, ignoresHangup, isFirstProcess } from '../../base/index
 import { interruptExitCodes } from '../errors/exit-codes.ts';
 import type { ChildExit, ChildOptions, Input, Interrupt, Io } from '../io/io.ts';
 import { REPLACES_FILE } from '../io/replaced-release.ts';
-import {
-  beforeBlockingWrite,
-  descriptorOutput,
-  exitProcess,
-  finishOutput,
-  isTerminal,
-  outputCaughtUp,
-  useOutput,
-} from './outputs.ts';
+import { descriptorOutput, outputs } from './outputs.ts';
+import { isTerminal } from './standard-descriptors.ts';
 import { isOwnShellJob } from './shell-job.ts';
 
 const IS_WINDOWS = process.platform === 'win32';
@@ -33,7 +26,7 @@ export function processIo(env: Io['env'] = process.env): Io {
     get userId(): number | undefined {
       return process.geteuid?.();
     },
-    useOutput,
+    useOutput: (use) => outputs.use(use),
     interrupts,
     runChild,
     isShellJob: isOwnShellJob,
@@ -73,7 +66,7 @@ let listening: 'always' | 'until-output' | undefined;
 function onSignal(signal: Interrupt): void {
   if (signal === 'SIGINT' && isEditing) return;
   // A second signal ends the process at once. While a child is running, the command waits for the child instead.
-  if (interruption?.signal.aborted && runningChildren === 0) exitProcess(interruptExitCodes[signal], signal);
+  if (interruption?.signal.aborted && runningChildren === 0) outputs.exit(interruptExitCodes[signal], signal);
   interruption?.abort(signal);
 }
 
@@ -81,7 +74,7 @@ function interrupts(scope?: 'until-output'): AbortSignal {
   interruption ??= childController();
   if (listening === undefined) process.on('SIGINT', onSignal).on('SIGTERM', onSignal);
   if (listening !== 'always') listening = scope ?? 'always';
-  beforeBlockingWrite(listening === 'always' ? undefined : stopListening);
+  outputs.listeners.blockingWrite = listening === 'always' ? undefined : stopListening;
   return interruption.signal;
 }
 
@@ -92,8 +85,8 @@ function stopListening(): void {
 
 /** Waits for the output that is still queued. Returns the function that exits. */
 export async function prepareExit(commandExitCode: number): Promise<() => never> {
-  const exitCode = await finishOutput(commandExitCode, interruption?.signal);
-  return () => exitProcess(exitCode, interruption?.signal.reason);
+  const exitCode = await outputs.finish(commandExitCode, interruption?.signal);
+  return () => outputs.exit(exitCode, interruption?.signal.reason);
 }
 
 let runningChildren = 0;
@@ -118,7 +111,8 @@ async function runChild(command: readonly string[], given: ChildOptions): Promis
   isEditing = options.isEditor === true;
   if (isEditing && !ignoresHangup()) process.on('SIGHUP', () => interruption?.abort('SIGHUP'));
   try {
-    await outputCaughtUp();
+    // Our queued output comes before the output of the child.
+    await outputs.queued?.catchUp();
     if (options.withTools === undefined) {
       const { childExit } = await import('./child.ts');
       return await childExit(command, options);

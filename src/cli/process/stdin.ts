@@ -14,7 +14,7 @@ import {
   sleep,
 } from '../../base/index.ts';
 import type { Output } from '../io/io.ts';
-import { isTerminal } from './outputs.ts';
+import { isTerminal } from './standard-descriptors.ts';
 
 const CHUNK_BYTES = 64 * 1024;
 const MAX_POLL_MS = 20;
