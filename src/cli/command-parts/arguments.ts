@@ -13,8 +13,8 @@ export function exactly(count: number, { args }: Arguments, message: string): re
 }
 
 /** Returns the positional argument of a command that takes exactly one. */
-export function only(invocation: Arguments, message: string): string {
-  return exactly(1, invocation, message)[0] ?? '';
+export function only(parsed: Arguments, message: string): string {
+  return exactly(1, parsed, message)[0] ?? '';
 }
 
 /** JSON, YAML and `fields` print IDs in decimal. Such an ID has too many digits to be read as hexadecimal. */

@@ -39,7 +39,7 @@ interface Twins<Specs extends FlagSpecs, Options> extends Pick<Command<Specs, Op
   readonly argument: 'key' | 'prefix';
   readonly cluster: Help;
   readonly snapshot: Help;
-  options(argument: string, flags: FlagValues<Specs>, invocation: Arguments): Options;
+  options(argument: string, flags: FlagValues<Specs>, parsed: Arguments): Options;
   run(context: Context, options: Options & Origin): Promise<void>;
 }
 
@@ -47,8 +47,8 @@ const timeLimitFlags = {
   timeout: duration('0s', 'fail if the result is not complete after this time (0: no limit)'),
 } as const;
 
-const keyArgument = (name: string, invocation: Arguments): string =>
-  invocation.args.length === 0 && selectsObjects(invocation.given) ? '' : only(invocation, `${name} needs one key`);
+const keyArgument = (name: string, parsed: Arguments): string =>
+  parsed.args.length === 0 && selectsObjects(parsed.given) ? '' : only(parsed, `${name} needs one key`);
 
 export function defineTwins<const Specs extends FlagSpecs, Options>(
   twins: Twins<Specs, Options>,
@@ -57,16 +57,12 @@ export function defineTwins<const Specs extends FlagSpecs, Options>(
   const isKey = twins.argument === 'key';
   const flags = { ...twins.flags, ...(!isKey && prefixFlag) };
   const usage = isKey ? '<key>' : '[prefix]';
-  const options = (
-    path: string | undefined,
-    values: FlagValues<FlagSpecs>,
-    invocation: Arguments,
-  ): Options & Origin => {
+  const options = (path: string | undefined, values: FlagValues<FlagSpecs>, parsed: Arguments): Options & Origin => {
     const [timeout, skipHashCheck] = [Number(values['timeout']), values['skipHashCheck'] === true];
     if (path === undefined && timeout < 0) throw badArgs('--timeout must not be negative');
-    const argument = isKey ? keyArgument(name, invocation) : prefixArgument(name, values, invocation.args);
+    const argument = isKey ? keyArgument(name, parsed) : prefixArgument(name, values, parsed.args);
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- both commands have all of `flags`
-    return { ...twins.options(argument, values as FlagValues<Specs>, invocation), path, timeout, skipHashCheck };
+    return { ...twins.options(argument, values as FlagValues<Specs>, parsed), path, timeout, skipHashCheck };
   };
   const common = {
     ...(prints && { prints }),
@@ -81,7 +77,7 @@ export function defineTwins<const Specs extends FlagSpecs, Options>(
       completions: 'keys',
       takesKey: true,
       mutatesCluster: false,
-      options: (values, invocation) => options(undefined, values, invocation),
+      options: (values, parsed) => options(undefined, values, parsed),
     }),
     snapshotCommand: defineCommand<FlagSpecs, Options & Origin>({
       ...common,
@@ -89,10 +85,10 @@ export function defineTwins<const Specs extends FlagSpecs, Options>(
       usage: `[options] <filename|data-dir> ${usage}`,
       flags: { ...flags, ...keyFileFlags },
       offline: true,
-      options(values, invocation) {
-        const [path, ...args] = invocation.args;
-        if (path !== undefined && (isKey && !selectsObjects(invocation.given) ? args.length === 1 : args.length <= 1))
-          return options(path, values, { ...invocation, args });
+      options(values, parsed) {
+        const [path, ...args] = parsed.args;
+        if (path !== undefined && (isKey && !selectsObjects(parsed.given) ? args.length === 1 : args.length <= 1))
+          return options(path, values, { ...parsed, args });
         throw badArgs(
           `snapshot ${name} needs a filename ${isKey ? 'and a key' : 'as argument and an optional prefix'}`,
         );

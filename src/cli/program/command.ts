@@ -99,7 +99,7 @@ interface CommandBase<Specs extends FlagSpecs, Options> extends TargetTraits {
   readonly variables?: readonly string[];
   /** What shell completion offers for the first argument, or a list with an entry for each argument. */
   readonly completions?: CompletionSource | readonly CompletionSource[];
-  options(flags: FlagValues<Specs>, invocation: Arguments): Options | Promise<Options>;
+  options(flags: FlagValues<Specs>, parsed: Arguments): Options | Promise<Options>;
   /** Returns the exit code; undefined means 0. */
   run(context: Context, options: Options): Promise<number | void>;
 }

@@ -74,7 +74,7 @@ async function readNames(start: Start, names: ClusterNames, { before, typed }: C
   // ETCDCTL_COMMAND_TIMEOUT is ignored: users set it for slow commands, and it would make Tab hang while the cluster
   // is down.
   const usualMs = names === 'keys' ? KEYS_TIMEOUT_MS : NAMES_TIMEOUT_MS;
-  const askedMs = parsed.invocation.given.has('commandTimeout') ? Number(parsed.values['commandTimeout']) : usualMs;
+  const askedMs = parsed.typed.has('commandTimeout') ? Number(parsed.flags['commandTimeout']) : usualMs;
   // The tests with real shells set this variable, because a busy machine would exceed the limit.
   const timeoutMs = Number(start.io.env['TEST_COMPLETION_TIMEOUT_MS']) || Math.min(askedMs, MAX_TIMEOUT_MS);
   return withTimeLimit(
@@ -134,6 +134,6 @@ async function openContext(start: Start, selected: TreeCommand, parsed: Parsed):
     run: async () => undefined,
   });
   const chosen = withChosenEndpoints(start.io, standIn, false, parsed);
-  const invocation = await validate({ ...start, selected, command: standIn, parsed: chosen, isLenient: false });
+  const invocation = await validate({ ...start, ...chosen, selected, command: standIn, isLenient: false });
   return open(invocation, await resolve(invocation));
 }

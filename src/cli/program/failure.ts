@@ -29,10 +29,10 @@ export async function failCommand(given: CommandLine, error: unknown, hasOptions
 }
 
 /** Adds the command's first example to the error for a missing argument. */
-function withExample({ adviser, command, parsed }: CommandLine, error: unknown, hasOptions: boolean): unknown {
+function withExample({ adviser, command, args }: CommandLine, error: unknown, hasOptions: boolean): unknown {
   if (!(error instanceof CliError) || (hasOptions && error.details.length > 0)) return error;
   if (error.exitCode !== ExitCode.BadArgs && !error.showUsage) return error;
-  const given = parsed.invocation.args.length;
+  const given = args.length;
   const isMissing = given < argumentCount(command.usage).least || (given === 0 && error.message.includes('argument'));
   const [example] = command.examples;
   if (!isMissing || example === undefined) return error;

@@ -8,7 +8,7 @@ import type { ReplacedRelease } from '../io/run.ts';
 import type { Io } from '../io/io.ts';
 import { hasTrait, isBefore } from '../io/release-traits.ts';
 import type { CommandLine } from './invocation.ts';
-import type { Parsed } from './program.ts';
+import { type Parsed, withFlags } from './program.ts';
 
 /**
  * For each flag that etcdctl 3.3 lacks, the tag from which on all releases have it, and the tag of a backport to an older
@@ -43,29 +43,31 @@ const COMMANDS_WITHOUT_FORMAT = [
 
 const FORMAT_VARIABLE = variableName('writeOut');
 
-function accepts(release: ReplacedRelease, { env }: Io, command: string, { values, invocation }: Parsed): boolean {
-  const format = invocation.given.has('writeOut') ? values['writeOut'] : env[FORMAT_VARIABLE] || 'simple';
-  const lacksFlag = [...invocation.given].map(flagName).some((name) => {
-    const [since, backport] = FLAGS_SINCE[`--${name}`] ?? FLAGS_SINCE[`${command} --${name}`] ?? [];
-    const first = backport?.startsWith(`${release.series}.`) ? backport : since;
-    return first !== undefined && isBefore(release, first);
-  });
+function accepts(release: ReplacedRelease, { env }: Io, command: string, { flags, typed }: Parsed): boolean {
+  const format = typed.has('writeOut') ? flags['writeOut'] : env[FORMAT_VARIABLE] || 'simple';
+  const lacksFlag = typed
+    .keys()
+    .map(flagName)
+    .some((name) => {
+      const [since, backport] = FLAGS_SINCE[`--${name}`] ?? FLAGS_SINCE[`${command} --${name}`] ?? [];
+      const first = backport?.startsWith(`${release.series}.`) ? backport : since;
+      return first !== undefined && isBefore(release, first);
+    });
   return !lacksFlag && GO_FORMATS.some((known) => known === format);
 }
 
 /** Sets `matchedRelease`, and removes a format that the release would ignore. Go's newest etcdctl must accept the line. */
 export function withImitation(line: CommandLine): CommandLine {
-  const { io, parsed, replaces: matchedRelease } = line;
+  const { io, replaces: matchedRelease } = line;
   const command = line.selected.fullName;
   const isOwnSetting = io.isKubectlPlugin === true || Boolean(io.env['SANDBOX_ETCD_ENDPOINTS']);
-  if (matchedRelease === undefined || isOwnSetting || !accepts(matchedRelease, io, command, parsed)) return line;
+  if (matchedRelease === undefined || isOwnSetting || !accepts(matchedRelease, io, command, line)) return line;
   const ignoresFlag = COMMANDS_WITHOUT_FORMAT.includes(command);
   if (!hasTrait(matchedRelease, 'ignoresFormat') || !(ignoresFlag || command === 'snapshot status'))
     return { ...line, matchedRelease };
   return {
-    ...line,
+    ...(ignoresFlag ? withFlags(line, { writeOut: 'simple' }) : line),
     matchedRelease,
     io: { ...io, env: { ...io.env, [FORMAT_VARIABLE]: undefined } },
-    parsed: ignoresFlag ? { ...parsed, values: { ...parsed.values, writeOut: 'simple' } } : parsed,
   };
 }

@@ -2,11 +2,11 @@ import { globalFlags, type GlobalValues, readEnvironment, variableName } from '.
 import { imitates } from '../io/release-traits.ts';
 import type { Run } from '../io/run.ts';
 import type { Printer, PrinterMethod } from '../printers/printer.ts';
-import { type AnyCommand, type Arguments, type Mutation, outputUseOf } from './command.ts';
+import { type AnyCommand, type Mutation, outputUseOf } from './command.ts';
 import type { CommandNode } from './command-node.ts';
 import { hasNoDeadlineInGo, isGoFormat } from './go-commands.ts';
 import type { OpenClient } from './live-context.ts';
-import { inheritedFlags, type Parsed, type TreeCommand, typedFlags } from './program.ts';
+import { argumentsOf, inheritedFlags, type Parsed, type TreeCommand } from './program.ts';
 
 /** A command line before it is parsed. */
 export interface Start extends Run {
@@ -24,10 +24,10 @@ export interface MetricsRun {
 }
 
 /** A command line whose command is selected, but has not yet validated its flags and arguments. */
-export interface CommandLine extends Start {
+export interface CommandLine extends Start, Parsed {
   readonly selected: TreeCommand;
   readonly command: AnyCommand;
-  readonly parsed: Parsed;
+
   /** Whether this is a script's line for Go's tool. Only such a line may have the mistakes that Go overlooks. */
   readonly isLenient: boolean;
   readonly isV2?: boolean;
@@ -36,40 +36,37 @@ export interface CommandLine extends Start {
 }
 
 /** A valid command line. */
-export interface Invocation extends CommandLine, Arguments {
+export interface Invocation extends CommandLine {
   readonly options: unknown;
   readonly mutation: Mutation;
   /** The responses that the command prints. */
   readonly responses: readonly PrinterMethod[];
-  /** The global flags. Unless the command is offline, they are merged with their variables. */
-  readonly flags: GlobalValues;
+  /** Unless the command is offline, the global flags are now merged with their variables. */
+  readonly flags: GlobalValues & Parsed['flags'];
   /** The names of the flags that the command line or a variable has set. */
   readonly set: ReadonlySet<string>;
-  /** The flags on the command line, with their values. */
-  readonly typed: ReadonlyMap<string, unknown>;
+
   /** Whether the arguments are further values of a flag. */
   readonly takesFurtherWords: boolean;
 }
 
 /** Merges the flags with their variables, and lets the command validate them. */
 export async function validate(line: CommandLine): Promise<Invocation> {
-  const { io, selected, command, parsed } = line;
-  const { values, invocation } = parsed;
-  const typed = typedFlags(parsed);
+  const { io, selected, command, flags: values, typed } = line;
   const only = values['onlyEndpoints'];
   const replaced = Array.isArray(only) && only.join() !== '' ? [variableName('endpoints')] : [];
   const silent = [...(command.variables ?? []), ...replaced];
   const reading = readEnvironment(command.offline ? {} : io.env, inheritedFlags(selected.path), typed, silent);
   const merged = { ...values, ...Object.fromEntries(reading.values) };
-  const set = new Set([...invocation.given, ...reading.values.keys()]);
+  const set = new Set([...typed.keys(), ...reading.values.keys()]);
   if (!command.offline && Number(merged['commandTimeout']) <= 0 && ignoresZeroTimeout(line)) {
     merged['commandTimeout'] = globalFlags.commandTimeout.default;
     set.delete('commandTimeout');
   }
-  const options = await command.options(merged, invocation);
+  const options = await command.options(merged, argumentsOf(line));
   for (const each of reading.warnings) line.reporter.inform(each);
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the global flags are among what every command inherits
-  const flags = merged as unknown as GlobalValues;
+  const flags = merged as Invocation['flags'];
   const mutation =
     typeof command.mutatesCluster === 'function' ? command.mutatesCluster(options) : command.mutatesCluster === true;
   const responses = command.prints?.(options) ?? [];
@@ -77,25 +74,22 @@ export async function validate(line: CommandLine): Promise<Invocation> {
   const hasGoOutput =
     command.offline === true || (!isSaved && (flags.writeOut === 'simple' || isGoFormat(flags.writeOut, responses)));
   const promptsOnStdout = line.promptsOnStdout && hasGoOutput;
-  let takesFurtherWords = false;
-  for (const key of invocation.given) takesFurtherWords ||= command.flags[key]?.takesFurtherWords === true;
+  const takesFurtherWords = typed.keys().some((key) => command.flags[key]?.takesFurtherWords === true);
   return {
     ...line,
-    ...invocation,
     takesFurtherWords,
     options,
     mutation,
     responses,
     flags,
-    typed,
     set,
     promptsOnStdout,
   };
 }
 
-export function askedFormat({ io, tool, parsed: { values, invocation } }: CommandLine): unknown {
-  const isVariable = !invocation.given.has('writeOut') && tool.readsVariables === true;
-  return isVariable ? io.env[variableName('writeOut')] : values['writeOut'];
+export function askedFormat({ io, tool, flags, typed }: CommandLine): unknown {
+  const isVariable = !typed.has('writeOut') && tool.readsVariables === true;
+  return isVariable ? io.env[variableName('writeOut')] : flags['writeOut'];
 }
 
 /** Whether a command that saves data writes that data to stdout, as Go's etcdctl never does. */
@@ -106,7 +100,7 @@ export const writesFile = (command: AnyCommand, options: unknown): boolean => !o
  * Many of Go's commands also ignore the variable, because they read it too late.
  */
 function ignoresZeroTimeout(line: CommandLine): boolean {
-  if (!line.parsed.invocation.given.has('commandTimeout')) return true;
+  if (!line.typed.has('commandTimeout')) return true;
   const name = line.selected.fullName;
   return (
     hasNoDeadlineInGo(`${line.tool.name} ${name}`) || (name === 'snapshot save' && imitates(line, 'saveHasNoDeadline'))

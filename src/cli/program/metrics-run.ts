@@ -7,13 +7,12 @@ import { createPrinter, type Printer } from '../printers/index.ts';
 import type { Gauge, MetricFinding, ReportMetrics } from '../printers/report.ts';
 import { damageOf } from '../../offline/snapshot/errors.ts';
 import type { CommandLine, MetricsRun } from './invocation.ts';
-import { typedFlags } from './program.ts';
 
 /** A command without the format refuses it later, like any other unknown format. */
 export async function withMetrics(line: CommandLine): Promise<CommandLine> {
-  const { io, command, parsed } = line;
+  const { io, command, typed, args } = line;
   if (command.metrics === undefined) return line;
-  const { prefix, target } = command.metrics({ env: io.env, typed: typedFlags(parsed), args: parsed.invocation.args });
+  const { prefix, target } = command.metrics({ env: io.env, typed, args });
   let reported: ReportMetrics | undefined;
   const print: Printer = {
     ...(await createPrinter(line, defaultSettings, [])),

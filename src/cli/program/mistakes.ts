@@ -86,9 +86,10 @@ export function refuseSurplus(name: string, usage: string, surplus: readonly str
   ]);
 }
 
-export function checkDashes({ tool, selected, command, parsed, isLenient }: CommandLine): void {
+export function checkDashes(line: CommandLine): void {
+  const { tool, selected, command, isLenient } = line;
   const isGoFlag = (key: string): boolean => isGoCommandLine(tool.name, selected.fullName, [key]);
-  refuseDashes(command.usage, parsed.invocation, selected.flags, { isLenient, isGoFlag });
+  refuseDashes(command.usage, line, selected.flags, { isLenient, isGoFlag });
 }
 
 export function checkSurplus(invocation: Invocation): void {

@@ -17,7 +17,7 @@ export async function open(given: Invocation, target: Target): Promise<LiveConte
     return openWithoutCluster(invocation, target);
   }
   const { createPrinter } = await import('../printers/index.ts');
-  const isDryRun = invocation.parsed.values['dryRun'] === true;
+  const isDryRun = invocation.flags['dryRun'] === true;
   const print =
     invocation.metrics?.print ?? (await createPrinter(invocation, target.settings, invocation.responses, isDryRun));
   const { endpointLists, typed } = invocation;
@@ -37,7 +37,8 @@ export async function guarded<Result>(
   context: LiveContext,
   run: () => Promise<Result>,
 ): Promise<Result> {
-  const { io, command, mutation, given } = invocation;
+  const { io, command, mutation } = invocation;
+  const given = new Set(invocation.typed.keys());
   const { settings } = context;
   const replaced = mutation === true && !settings.context ? replacedContext(io, given, 'write') : undefined;
   try {

@@ -8,7 +8,7 @@ import { METRICS_FORMAT } from '../printers/printer.ts';
 import type { AnyCommand } from './command.ts';
 import { isGoCommandLine } from './go-commands.ts';
 import { askedFormat, type CommandLine, type Invocation, type Start, validate, writesFile } from './invocation.ts';
-import { inheritedFlags, type Parsed, TreeCommand, typedFlags } from './program.ts';
+import { argumentsOf, inheritedFlags, type Parsed, TreeCommand } from './program.ts';
 import { withChosenEndpoints } from './target/chosen-endpoints.ts';
 
 /** @returns an exit code if the line has already ended: it is invalid, or it asks for help or for completion */
@@ -45,47 +45,46 @@ async function withSudo(start: Start): Promise<Start> {
 /** Returns undefined for help. A parent command prints its help too, unless it was given an unknown subcommand. */
 function commandOf(
   { definition, node }: TreeCommand,
-  { values, invocation }: Parsed,
+  { flags, args }: Parsed,
 ): AnyCommand | Promise<AnyCommand> | undefined {
-  if (values['help'] === true) return undefined;
+  if (flags['help'] === true) return undefined;
   if (definition !== undefined) return definition;
-  const [unknown] = invocation.args;
+  const [unknown] = args;
   if (unknown !== undefined) throw new UnknownCommandError(unknown);
-  return values['version'] === true ? node.children?.find(({ name }) => name === 'version')?.load?.() : undefined;
+  return flags['version'] === true ? node.children?.find(({ name }) => name === 'version')?.load?.() : undefined;
 }
 
 /** Decides who reads the output, and how the line relates to Go's tools. */
-async function lineOf(start: Start, selected: TreeCommand, command: AnyCommand, typed: Parsed): Promise<CommandLine> {
+async function lineOf(start: Start, selected: TreeCommand, command: AnyCommand, parsed: Parsed): Promise<CommandLine> {
   const { tool, io } = start;
-  const isGoLine = isGoCommandLine(tool.name, selected.fullName, typed.invocation.given);
-  const parsed = withChosenEndpoints(io, command, isGoLine, typed);
+  const isGoLine = isGoCommandLine(tool.name, selected.fullName, parsed.typed.keys());
   const isLenient = isGoLine && !isPersonAtShell(io);
   const reporter = start.reporter.forAudience({ io, isGoLine });
   let line: CommandLine = {
     ...start,
+    ...withChosenEndpoints(io, command, isGoLine, parsed),
     isGoLine,
     isLenient,
     promptsOnStdout: isGoLine,
     reporter,
     selected,
     command,
-    parsed,
   };
   if (isGoLine && start.replaces !== undefined && tool.name === 'etcdctl') {
     const { withImitation } = await import('./imitation.ts');
     line = withImitation(line);
   }
-  if (parsed.values['quiet'] === true) line = await withQuiet(line);
+  if (line.flags['quiet'] === true) line = await withQuiet(line);
   if (askedFormat(line) !== METRICS_FORMAT) return line;
   const { withMetrics } = await import('./metrics-run.ts');
   return withMetrics(line);
 }
 
 async function withQuiet(line: CommandLine): Promise<CommandLine> {
-  const { command, parsed, isGoLine } = line;
+  const { command, flags, isGoLine } = line;
   const hasData =
     (askedFormat(line) || 'simple') !== 'simple' ||
-    (command.purpose === 'save' && writesFile(command, await command.options(parsed.values, parsed.invocation)));
+    (command.purpose === 'save' && writesFile(command, await command.options(flags, argumentsOf(line))));
   const { holdOutput } = await import('../io/quiet.ts');
   const { io, endQuiet } = holdOutput(line.io, hasData);
   return { ...line, io, reporter: line.reporter.forAudience({ io, isGoLine }, endQuiet) };
@@ -96,23 +95,22 @@ const MAY_BE_MISTYPED = /\0-?[^\0!-~]/;
 
 /** Validates the line, and refuses the mistakes that Go's tools overlook. */
 async function checked(line: CommandLine): Promise<Invocation> {
-  const { selected, command, parsed, reporter, isLenient } = line;
-  const typed = typedFlags(parsed);
-  if (MAY_BE_MISTYPED.test(`\0${parsed.invocation.args.join('\0')}`)) {
+  const { selected, command, args, typed, reporter, isLenient } = line;
+  if (MAY_BE_MISTYPED.test(`\0${args.join('\0')}`)) {
     const { checkDashes } = await import('./mistakes.ts');
     checkDashes(line);
   }
   // As in Go's etcdctl, an empty global flag is refused only when a connection is made.
   refuseEmptyFlags(command.flags, typed);
-  if (parsed.hasEmptyText) {
+  if (line.hasEmptyText) {
     const { emptyFlagWarnings } = await import('../flags/empty-warnings.ts');
     const specs = { ...inheritedFlags(selected.path), ...command.flags };
-    for (const text of emptyFlagWarnings(specs, typed, parsed.texts)) reporter.report(warning`${text}`);
+    for (const text of emptyFlagWarnings(specs, typed, line.texts)) reporter.report(warning`${text}`);
   }
   if (command.diagnoses) reporter.collect();
   // The command's own error for its arguments comes first, because it is Go's.
   const invocation = await validate(line);
-  if (!isLenient && invocation.args.length > 0) {
+  if (!isLenient && args.length > 0) {
     const { checkSurplus } = await import('./mistakes.ts');
     checkSurplus(invocation);
   }

@@ -19,18 +19,31 @@ import {
 } from '../flags/index.ts';
 
 /** A parsed command line. */
-export interface Parsed {
-  readonly values: FlagValues<FlagSpecs>;
-  readonly invocation: Arguments;
+export interface Parsed extends Omit<Arguments, 'given'> {
+  /** The value of every flag: from the command line, or the default. */
+  readonly flags: FlagValues<FlagSpecs>;
+  /** The flags on the command line, with the values that they have there. */
+  readonly typed: ReadonlyMap<string, unknown>;
   /** Returns the text of each occurrence of a flag. */
   readonly texts: (key: string) => string[];
   /** Whether any flag was given with an empty text. */
   readonly hasEmptyText?: boolean;
 }
 
-/** The flags on the command line, with their values. */
-export const typedFlags = ({ values, invocation }: Parsed): ReadonlyMap<string, unknown> =>
-  new Map([...invocation.given].map((name) => [name, values[name]]));
+/** Replaces the values of some flags. A flag counts as typed afterwards only if it did before. */
+export function withFlags<Line extends Parsed>(line: Line, changes: Parsed['flags']): Line {
+  const flags = { ...line.flags, ...changes };
+  return { ...line, flags, typed: new Map(line.typed.keys().map((key) => [key, flags[key]])) };
+}
+
+/** The part of a command line that the command's `options` gets beside the flags. */
+export const argumentsOf = ({ args, argsBeforeDash, endpointTexts, endpointLists, typed }: Parsed): Arguments => ({
+  args,
+  argsBeforeDash,
+  given: new Set(typed.keys()),
+  ...(endpointTexts && { endpointTexts }),
+  endpointLists,
+});
 
 /** The flags that the command at the end of `path` inherits from its parents and the root. */
 export const inheritedFlags = (path: readonly CommandNode[]): FlagSpecs =>
@@ -207,10 +220,11 @@ export class TreeCommand extends Commander {
 
   #parsed(): Parsed {
     const defaults = Object.fromEntries(Object.entries(this.flags).map(([key, spec]) => [key, spec.default]));
-    const given = new Set(this.#assignments.map(({ key }) => key));
+    const flags: Parsed['flags'] = { ...defaults, ...this.opts() };
     return {
-      values: { ...defaults, ...this.opts() },
-      invocation: { ...this.#positional, given },
+      ...this.#positional,
+      flags,
+      typed: new Map(this.#assignments.map(({ key }) => [key, flags[key]])),
       hasEmptyText: this.#assignments.some(({ text }) => text === ''),
       texts: (wanted) => this.#assignments.filter(({ key }) => key === wanted).map(({ text }) => text),
     };

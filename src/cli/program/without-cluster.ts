@@ -31,12 +31,12 @@ const outputSettings = ({ command }: Invocation, { writeOut, hex }: Invocation['
 
 /** An offline command gets the timeouts too, because `context add --discover` does contact a cluster. */
 function offlineSettings(invocation: Invocation): Partial<Settings> {
-  const { flags, given, parsed, responses } = invocation;
+  const { flags, typed, responses } = invocation;
   return {
     // Most commands of etcdutl lack this flag.
-    yes: parsed.values['yes'] === true,
-    ...(given.has('commandTimeout') && { commandTimeoutMs: flags.commandTimeout }),
-    ...(given.has('dialTimeout') && { client: { ...defaultSettings.client, dialTimeoutMs: flags.dialTimeout } }),
+    yes: flags['yes'] === true,
+    ...(typed.has('commandTimeout') && { commandTimeoutMs: flags.commandTimeout }),
+    ...(typed.has('dialTimeout') && { client: { ...defaultSettings.client, dialTimeoutMs: flags.dialTimeout } }),
     ...(responses.length > 0 && offlineOutput(invocation)),
   };
 }
@@ -50,7 +50,7 @@ function offlineOutput(invocation: Invocation): Partial<Settings> {
   for (const each of reading.warnings) invocation.reporter.inform(each);
   const flags = {
     ...invocation.flags,
-    hex: invocation.parsed.values['hex'] === true,
+    hex: invocation.flags.hex ?? false,
     ...Object.fromEntries(reading.values),
   };
   // Commands such as `version` ignore a format that does not exist, as in Go's etcdctl.

@@ -48,13 +48,15 @@ export const connector =
     const hasV3Tls = takesV3Flags && (typed.has('cacert') || typed.has('cert') || start.io.env['ETCDCTL_CACERT']);
     const values = valuesOf(globalFlags, hasV3Tls ? flags : new Map([['endpoints', DEFAULT_ENDPOINTS], ...flags]));
     const parsed = {
-      values,
-      invocation: { args: [], argsBeforeDash: undefined, given: new Set(flags.keys()) },
+      args: [],
+      argsBeforeDash: undefined,
+      flags: values,
+      typed: new Map(flags.keys().map((key) => [key, Reflect.get(values, key)])),
       texts: (key: string) =>
         flags.has(key) ? [formatCsvLine(key === 'endpoints' ? values.endpoints : values.onlyEndpoints)] : [],
     };
     const line = { ...start, io, selected: TreeCommand.program(start.tool), command, isV2: true };
-    const invocation = await validate({ ...line, parsed: withChosenEndpoints(io, command, true, parsed) });
+    const invocation = await validate({ ...line, ...withChosenEndpoints(io, command, true, parsed) });
     const target = await resolve(invocation);
     onTarget(target);
     const context = await open(invocation, target);

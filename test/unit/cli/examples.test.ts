@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { etcdutlTree } from '../../../src/cli/etcdutl-tree.ts';
 import { etcdctlTree } from '../../../src/cli/etcdctl-tree.ts';
 import { createPrinter } from '../../../src/cli/printers/index.ts';
-import { TreeCommand } from '../../../src/cli/program/program.ts';
+import { argumentsOf, TreeCommand } from '../../../src/cli/program/program.ts';
 import { formatOf } from '../../../src/cli/connection/settings.ts';
 import { runOffline } from '../../support/cli.ts';
 import { allCommands } from '../../support/command-tree.ts';
@@ -25,11 +25,11 @@ async function validate(words: readonly string[]): Promise<string> {
   const tool = tools.find(({ name }) => name === program);
   if (tool === undefined) return '';
   const root = TreeCommand.program(tool);
-  const { values, invocation } = await root.select(argv);
+  const parsed = await root.select(argv);
   const command = root.selected.definition;
   if (command === undefined && values['version'] !== true) throw new Error(`no such command: ${argv.join(' ')}`);
   if (command !== undefined) {
-    const options = await command.options(values, invocation);
+    const options = await command.options(parsed.flags, argumentsOf(parsed));
     const format = formatOf(String(values['writeOut']), command.metrics !== undefined);
     if (format !== 'prometheus')
       await createPrinter(fakeRun(), { format, hex: false }, command.prints?.(options) ?? []);

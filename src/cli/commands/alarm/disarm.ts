@@ -8,7 +8,7 @@ export const command = defineCommand({
   flags: {},
   mutatesCluster: true,
   prints: () => ['alarm'],
-  options: (_flags, invocation) => exactly(0, invocation, 'alarm disarm command accepts no arguments'),
+  options: (_flags, parsed) => exactly(0, parsed, 'alarm disarm command accepts no arguments'),
   run: async (context) => {
     const { maintenance } = await context.client();
     const active = await maintenance.alarm({}, context.bounds);

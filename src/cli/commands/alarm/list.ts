@@ -8,7 +8,7 @@ export const command = defineCommand({
   mutatesCluster: false,
   flags: {},
   prints: () => ['alarm'],
-  options: (_flags, invocation) => exactly(0, invocation, 'alarm list command accepts no arguments'),
+  options: (_flags, parsed) => exactly(0, parsed, 'alarm list command accepts no arguments'),
   run: async (context) => {
     const { maintenance } = await context.client();
     context.print.alarm(await maintenance.alarm({}, context.bounds)); // action 0 is GET

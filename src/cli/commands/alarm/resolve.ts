@@ -175,8 +175,8 @@ other, and disarm the alarm. Steps that are not needed are left out.
 Watches that start at a compacted revision are cancelled.`,
   flags,
   prints: () => ['line', 'report'],
-  options: ({ dryRun, keep, maxUsage }, invocation) => {
-    exactly(0, invocation, 'alarm resolve command accepts no arguments');
+  options: ({ dryRun, keep, maxUsage }, parsed) => {
+    exactly(0, parsed, 'alarm resolve command accepts no arguments');
     return { isDryRun: dryRun, keep, maxUsage };
   },
   surveysMembers: true,

@@ -7,7 +7,7 @@ export const command = defineCommand({
   flags: {},
   mutatesCluster: true,
   prints: () => ['outcome'],
-  options: (_flags, invocation) => exactly(0, invocation, 'auth disable command does not accept any arguments'),
+  options: (_flags, parsed) => exactly(0, parsed, 'auth disable command does not accept any arguments'),
   run: async (context) => {
     const { auth } = await context.client();
     await auth.authDisable(context.bounds);

@@ -29,7 +29,7 @@ export const command = defineCommand({
   flags: {},
   mutatesCluster: true,
   prints: () => ['outcome'],
-  options: (_flags, invocation) => exactly(0, invocation, 'auth enable command does not accept any arguments'),
+  options: (_flags, parsed) => exactly(0, parsed, 'auth enable command does not accept any arguments'),
   run: async (context) => {
     const { auth } = await context.client();
     await enable(auth, context.bounds);

@@ -29,7 +29,7 @@ export const command = defineCommand({
   mutatesCluster: false,
   flags: {},
   prints: () => ['authStatus'],
-  options: (_flags, invocation) => exactly(0, invocation, 'auth status command does not accept any arguments'),
+  options: (_flags, parsed) => exactly(0, parsed, 'auth status command does not accept any arguments'),
   run: async (context) => {
     const client = await context.client();
     const status = await client.auth.authStatus(context.bounds).catch((error: unknown) => {

@@ -10,7 +10,7 @@ export const command = defineCommand({
   flags: {},
   offline: true,
   prints: () => ['report'],
-  options: (_flags, invocation) => exactly(0, invocation, 'context ls takes no arguments'),
+  options: (_flags, parsed) => exactly(0, parsed, 'context ls takes no arguments'),
   run: async (context) => {
     const store = new ContextStore(context.io);
     context.print.report(contextListReport(store.names().map((name) => readAnyEntry(store, name))));

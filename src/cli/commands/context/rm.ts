@@ -9,7 +9,7 @@ export const command = defineCommand({
   completions: 'contexts',
   offline: true,
   prints: () => ['outcome'],
-  options: (_flags, invocation) => only(invocation, 'context rm takes the name of a context'),
+  options: (_flags, parsed) => only(parsed, 'context rm takes the name of a context'),
   run: async ({ io, print }, name) => {
     new ContextStore(io).remove(name);
     print.outcome(`Context ${name} removed\n`, { removed: name });

@@ -74,16 +74,16 @@ export const command = defineCommand({
   completions: 'contexts',
   offline: true,
   prints: () => ['outcome'],
-  options: (flags, invocation) => ({
-    name: only(invocation, 'context use takes the name of a context'),
+  options: (flags, parsed) => ({
+    name: only(parsed, 'context use takes the name of a context'),
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the global flags are among what every command inherits
     flags: flags as GlobalValues,
-    invocation,
+    parsed,
   }),
-  run: async (context, { name, flags, invocation }) => {
+  run: async (context, { name, flags, parsed }) => {
     const store = new ContextStore(context.io);
     // A context that cannot be used would make every command fail.
-    if (name !== '') await refuseOtherCluster(context.io, store.read(name).context, flags, invocation);
+    if (name !== '') await refuseOtherCluster(context.io, store.read(name).context, flags, parsed);
     store.use(name);
     const text = name === '' ? 'No context is the current one\n' : `${name} is the current context\n`;
     context.print.outcome(text, { current: name });

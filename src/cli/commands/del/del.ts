@@ -183,11 +183,11 @@ export const command = defineCommand({
   onlyReports: ({ dryRun, request }) => !dryRun && !request.prev_kv,
   runsLong: ({ pattern, saveFirst }) => pattern !== undefined || saveFirst !== '',
   prints: () => ['del'],
-  options(flags, invocation): Options {
-    const pattern = flags.glob ? patternOf(invocation, ['ifModRev', 'ifValue']) : undefined;
-    const options = delOptions(flags, invocation.args);
-    const condition = conditionOf(flags, invocation.given);
-    if (condition !== undefined && (flags.prefix || flags.fromKey || invocation.args.length > 1))
+  options(flags, parsed): Options {
+    const pattern = flags.glob ? patternOf(parsed, ['ifModRev', 'ifValue']) : undefined;
+    const options = delOptions(flags, parsed.args);
+    const condition = conditionOf(flags, parsed.given);
+    if (condition !== undefined && (flags.prefix || flags.fromKey || parsed.args.length > 1))
       throw badArgs('a condition is about one key, so it cannot be combined with --prefix, --from-key or range_end');
     const { dryRun, saveFirst, minFree } = flags;
     checkSaveFirst(flags);

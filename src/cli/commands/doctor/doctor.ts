@@ -321,8 +321,8 @@ Exit codes: 0 no failure, 1 a failure or something that could not be checked, 2 
   flags,
   prints: () => ['report', 'colours'],
   metrics: (request) => ({ prefix: 'etcdctl_doctor', target: doctorTarget(request) }),
-  options: ({ hash, objects, encryptionConfig, strict, only, skip, log, verbose, upgradeTo }, invocation) => ({
-    ...logOptions(log, invocation),
+  options: ({ hash, objects, encryptionConfig, strict, only, skip, log, verbose, upgradeTo }, parsed) => ({
+    ...logOptions(log, parsed),
     checks: only.length > 0 ? only.map((text) => checkOf(text, checkNames)) : undefined,
     hash,
     objects: objects || encryptionConfig !== '',
@@ -330,7 +330,7 @@ Exit codes: 0 no failure, 1 a failure or something that could not be checked, 2 
     skip: skip.map(skippedCheck),
     isStrict: strict,
     showsAll: verbose,
-    target: upgradeTarget(upgradeTo, invocation.given.has('upgradeTo')),
+    target: upgradeTarget(upgradeTo, parsed.given.has('upgradeTo')),
   }),
   diagnoses,
   run,

@@ -8,7 +8,7 @@ export const command = defineCommand({
   flags: {},
   mutatesCluster: true,
   prints: () => ['downgradeEnable'],
-  options: (_flags, invocation) => targetVersion(invocation),
+  options: (_flags, parsed) => targetVersion(parsed),
   run: async (context, version) => {
     const { maintenance } = await context.client();
     const request = { action: DowngradeRequest_DowngradeAction.ENABLE, version };

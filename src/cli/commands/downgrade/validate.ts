@@ -9,7 +9,7 @@ export const command = defineCommand({
   mutatesCluster: false,
   flags: {},
   prints: () => ['downgradeValidate'],
-  options: (_flags, invocation) => targetVersion(invocation),
+  options: (_flags, parsed) => targetVersion(parsed),
   run: async (context, version) => {
     const { maintenance } = await context.client();
     const request = { action: DowngradeRequest_DowngradeAction.VALIDATE, version };

@@ -108,15 +108,15 @@ groups come first. On a terminal and without a prefix, the levels that all keys 
   },
   flags,
   prints: () => ['report', 'fields'],
-  options(prefix, values, invocation): Request {
+  options(prefix, values, parsed): Request {
     const { all, history, rev } = values;
-    const by = groupingOf(values.by, invocation, ['all', 'depth', 'delimiter']);
+    const by = groupingOf(values.by, parsed, ['all', 'depth', 'delimiter']);
     if (history && all) throw badArgs('--all cannot be combined with --history, which does not show individual keys');
     if (history && rev > 0n)
       throw badArgs('--history cannot be combined with --rev: it always reads the latest revision');
     return {
       prefix: keyBytes(prefix),
-      selection: selectionOf(values, invocation.given, prefix === '' ? undefined : prefixRange(keyBytes(prefix))),
+      selection: selectionOf(values, parsed.given, prefix === '' ? undefined : prefixRange(keyBytes(prefix))),
       by,
       depth: Math.max(0, values.depth),
       delimiter: keyBytes(values.delimiter),

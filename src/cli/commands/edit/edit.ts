@@ -158,8 +158,8 @@ changed it meanwhile. If it cannot be written, your text is kept in a file.`,
   takesKey: true,
   mutatesCluster: ({ dryRun }) => !dryRun,
   prints: () => ['line', 'report'],
-  options: ({ dryRun }, invocation): Options => {
-    const key = only(invocation, 'edit needs one key');
+  options: ({ dryRun }, parsed): Options => {
+    const key = only(parsed, 'edit needs one key');
     if (key === '') throw badArgs('the key must not be empty');
     return { key: keyBytes(key), dryRun };
   },

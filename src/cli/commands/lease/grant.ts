@@ -20,7 +20,7 @@ export const command = defineCommand({
   mutatesCluster: true,
   onlyReports: false,
   prints: () => ['leaseGrant'],
-  options: (_flags, invocation) => ttlSeconds(only(invocation, 'lease grant command needs TTL argument')),
+  options: (_flags, parsed) => ttlSeconds(only(parsed, 'lease grant command needs TTL argument')),
   run: async (context, TTL) => {
     const { lease } = await context.client();
     const response = await wrapped('failed to grant lease', lease.leaseGrant({ TTL }, context.bounds));

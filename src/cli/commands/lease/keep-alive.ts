@@ -48,8 +48,8 @@ export const command = defineCommand({
   flags,
   waits: true,
   prints: () => ['leaseKeepAlive'],
-  options: ({ once }, invocation): Options => ({
-    id: leaseIdArgument(only(invocation, 'lease keep-alive command needs lease ID as argument')),
+  options: ({ once }, parsed): Options => ({
+    id: leaseIdArgument(only(parsed, 'lease keep-alive command needs lease ID as argument')),
     once,
   }),
   run,

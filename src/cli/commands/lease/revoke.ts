@@ -9,7 +9,7 @@ export const command = defineCommand({
   completions: 'leases',
   mutatesCluster: true,
   prints: () => ['leaseRevoke'],
-  options: (_flags, invocation) => leaseIdArgument(only(invocation, 'lease revoke command needs 1 argument')),
+  options: (_flags, parsed) => leaseIdArgument(only(parsed, 'lease revoke command needs 1 argument')),
   run: async (context, ID) => {
     const { lease } = await context.client();
     context.print.leaseRevoke(ID, await wrapped('failed to revoke lease', lease.leaseRevoke({ ID }, context.bounds)));

@@ -15,8 +15,8 @@ export const command = defineCommand({
   mutatesCluster: false,
   flags,
   prints: () => ['leaseTimeToLive'],
-  options: ({ keys }, invocation) => ({
-    ID: leaseIdArgument(only(invocation, 'lease timetolive command needs lease ID as argument'), ttlOfKeyHint),
+  options: ({ keys }, parsed) => ({
+    ID: leaseIdArgument(only(parsed, 'lease timetolive command needs lease ID as argument'), ttlOfKeyHint),
     keys,
   }),
   run: async (context, request) => {

@@ -98,14 +98,14 @@ export const { command, snapshotCommand } = defineTwins({
   },
   flags,
   prints: () => ['report', 'fields'],
-  options(prefix, values, invocation): Options {
+  options(prefix, values, parsed): Options {
     const { tree, recursive, depth, rev } = values;
     if (tree && recursive) throw badArgs('`--tree` and `--recursive` cannot be set at the same time, choose one');
-    if (!tree && invocation.given.has('depth')) throw badArgs('--depth needs --tree');
+    if (!tree && parsed.given.has('depth')) throw badArgs('--depth needs --tree');
     return {
-      pattern: values.glob ? patternOf(invocation, ['tree', 'by', 'delimiter']) : undefined,
+      pattern: values.glob ? patternOf(parsed, ['tree', 'by', 'delimiter']) : undefined,
       prefix: keyBytes(prefix),
-      by: groupingOf(values.by, invocation, ['recursive', 'tree', 'delimiter']),
+      by: groupingOf(values.by, parsed, ['recursive', 'tree', 'delimiter']),
       tree,
       delimiter: keyBytes(values.delimiter),
       depth: tree || recursive ? depth || Number.POSITIVE_INFINITY : 1,

@@ -174,8 +174,8 @@ export const command = defineCommand({
   // mirror does its own retries and reports their cause.
   waits: ({ once, checkpoint }) => !once && checkpoint === undefined,
   prints: () => ['outcome'],
-  options: (flags, invocation): Options => {
-    const destination = only(invocation, 'make-mirror takes one destination argument');
+  options: (flags, parsed): Options => {
+    const destination = only(parsed, 'make-mirror takes one destination argument');
     if (flags.noDestPrefix && flags.destPrefix !== '') {
       throw badArgs('`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time, choose one');
     }

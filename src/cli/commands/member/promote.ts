@@ -17,7 +17,7 @@ export const command = defineCommand({
   completions: 'members',
   mutatesCluster: true,
   prints: () => ['memberPromote'],
-  options: ({ wait }, invocation) => ({ text: only(invocation, 'member ID is not provided'), waitMs: wait }),
+  options: ({ wait }, parsed) => ({ text: only(parsed, 'member ID is not provided'), waitMs: wait }),
   runsLong: ({ waitMs }) => waitMs > 0,
   run: async (context, { text, waitMs }) => {
     const { id } = await findMember(context, text, memberIdArgument, limitToWait(clusterAccess(context), waitMs));

@@ -27,7 +27,7 @@ export const command = defineCommand({
   surveysMembers: true,
   mutatesCluster: true,
   prints: () => ['memberRemove'],
-  options: (_flags, invocation) => only(invocation, 'member ID is not provided'),
+  options: (_flags, parsed) => only(parsed, 'member ID is not provided'),
   run: async (context, text) => {
     const found = await findMember(context, text, memberIdArgument);
     // There is no prompt if the member is given by its ID. Go's etcdctl has no prompt, and a script written for it may

@@ -215,8 +215,8 @@ has no learners, the new member is added as a voter.`,
   mutatesCluster: ({ isDryRun }) => !isDryRun,
   runsLong: true,
   prints: () => ['line', 'report'],
-  options: (values, invocation): Options => ({
-    text: only(invocation, 'member ID is not provided'),
+  options: (values, parsed): Options => ({
+    text: only(parsed, 'member ID is not provided'),
     peerURLs: peerUrls(values.peerUrls),
     name: values.name,
     waitMs: values.wait,

@@ -11,11 +11,11 @@ export const command = defineCommand({
   completions: 'members',
   mutatesCluster: true,
   prints: () => ['memberUpdate'],
-  options: (flags, invocation) => {
-    const [, url = ''] = invocation.args;
+  options: (flags, parsed) => {
+    const [, url = ''] = parsed.args;
     // etcdctl v2 took the peer URLs as an argument instead of `--peer-urls`.
     if (/^http/i.test(url)) throw badArgs('member ID is not provided', [`did you mean --peer-urls=${url}?`]);
-    return { text: only(invocation, 'member ID is not provided'), peerURLs: peerUrls(flags.peerUrls) };
+    return { text: only(parsed, 'member ID is not provided'), peerURLs: peerUrls(flags.peerUrls) };
   },
   run: async (context, { text, peerURLs }) => {
     const { id: ID } = await findMember(context, text, memberIdArgument);

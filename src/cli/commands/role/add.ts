@@ -9,7 +9,7 @@ export const command = defineCommand({
   flags: {},
   mutatesCluster: true,
   prints: () => ['roleAdd'],
-  options: (_flags, invocation) => only(invocation, 'role add command requires role name as its argument'),
+  options: (_flags, parsed) => only(parsed, 'role add command requires role name as its argument'),
   run: async (context, name) => {
     if (name === '') {
       if ((await versionWithout(context, 'roleNameCheck')) !== undefined)

@@ -8,7 +8,7 @@ export const command = defineCommand({
   completions: 'roles',
   mutatesCluster: true,
   prints: () => ['roleDelete'],
-  options: (_flags, invocation) => only(invocation, 'role delete command requires role name as its argument'),
+  options: (_flags, parsed) => only(parsed, 'role delete command requires role name as its argument'),
   run: async (context, role) => {
     const { auth } = await context.client();
     context.print.roleDelete(role, await auth.roleDelete({ role }, context.bounds));

@@ -8,7 +8,7 @@ export const command = defineCommand({
   mutatesCluster: false,
   flags: {},
   prints: () => ['roleGet'],
-  options: (_flags, invocation) => only(invocation, 'role get command requires role name as its argument'),
+  options: (_flags, parsed) => only(parsed, 'role get command requires role name as its argument'),
   run: async (context, role) => {
     const { auth } = await context.client();
     context.print.roleGet(role, await auth.roleGet({ role }, context.bounds));

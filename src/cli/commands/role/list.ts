@@ -7,7 +7,7 @@ export const command = defineCommand({
   mutatesCluster: false,
   flags: {},
   prints: () => ['roleList'],
-  options: (_flags, invocation) => exactly(0, invocation, 'role list command requires no arguments'),
+  options: (_flags, parsed) => exactly(0, parsed, 'role list command requires no arguments'),
   run: async (context) => {
     const { auth } = await context.client();
     context.print.roleList(await auth.roleList(context.bounds));

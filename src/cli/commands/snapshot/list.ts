@@ -126,6 +126,6 @@ snapshot ls lists the keys in a snapshot.`,
   flags: {},
   offline: true,
   prints: () => ['report'],
-  options: (_flags, invocation) => only(invocation, 'snapshot list requires exactly one directory'),
+  options: (_flags, parsed) => only(parsed, 'snapshot list requires exactly one directory'),
   run,
 });

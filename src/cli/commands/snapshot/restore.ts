@@ -81,15 +81,15 @@ interface Options {
   readonly hasDefaultMembers?: boolean;
 }
 
-function options(values: Values, invocation: Arguments): Options {
-  const path = only(invocation, 'snapshot restore requires exactly one argument');
+function options(values: Values, parsed: Arguments): Options {
+  const path = only(parsed, 'snapshot restore requires exactly one argument');
   const common = {
     dataDir: values.dataDir,
     walDir: values.walDir,
     skipHashCheck: values.skipHashCheck,
     initialMemoryMapSizeBytes: values.initialMemoryMapSize,
   };
-  const { given } = invocation;
+  const { given } = parsed;
   const typed = typedFlags(values, given);
   if (given.has('as')) {
     const { as: name, peer: peers, replace } = values;

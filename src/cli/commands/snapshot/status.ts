@@ -37,8 +37,8 @@ It reads a file, the database of a data directory, or with - a snapshot from std
   flags: lockFlags,
   offline: true,
   prints: () => ['snapshotStatus'],
-  options: ({ timeout }, invocation) => ({
-    path: only(invocation, 'snapshot status requires exactly one argument'),
+  options: ({ timeout }, parsed) => ({
+    path: only(parsed, 'snapshot status requires exactly one argument'),
     timeout,
   }),
   run,

@@ -94,8 +94,8 @@ export const command = defineCommand({
   mutatesCluster: true,
   onlyReports: false,
   prints: () => ['txn'],
-  options: ({ interactive }, invocation) => {
-    exactly(0, invocation, 'txn command does not accept argument');
+  options: ({ interactive }, parsed) => {
+    exactly(0, parsed, 'txn command does not accept argument');
     return interactive;
   },
   run,

@@ -38,8 +38,7 @@ export const command = defineCommand({
   flags,
   mutatesCluster: true,
   prints: () => ['userAdd'],
-  options: (values, invocation) =>
-    options(values, only(invocation, 'user add command requires user name as its argument')),
+  options: (values, parsed) => options(values, only(parsed, 'user add command requires user name as its argument')),
   readsBeforeLogin: async (run, { newPassword }) => newPassword?.(run),
   run: async (context, { name, newPassword }) => {
     // etcd 3.3 ignores `no_password`, and would store an empty password. Nobody learns this one.

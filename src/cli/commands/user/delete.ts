@@ -8,7 +8,7 @@ export const command = defineCommand({
   completions: 'users',
   mutatesCluster: true,
   prints: () => ['userDelete'],
-  options: (_flags, invocation) => only(invocation, 'user delete command requires user name as its argument'),
+  options: (_flags, parsed) => only(parsed, 'user delete command requires user name as its argument'),
   run: async (context, name) => {
     const { auth } = await context.client();
     context.print.userDelete(name, await auth.userDelete({ name }, context.bounds));

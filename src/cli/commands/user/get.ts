@@ -12,9 +12,9 @@ export const command = defineCommand({
   completions: 'users',
   mutatesCluster: false,
   flags,
-  options: ({ detail }, invocation) => ({
+  options: ({ detail }, parsed) => ({
     detail,
-    name: only(invocation, 'user get command requires user name as its argument'),
+    name: only(parsed, 'user get command requires user name as its argument'),
   }),
   prints: ({ detail }) => (detail ? ['outcome', 'roleGet'] : ['userGet']),
   run: async (context, { name, detail }) => {

@@ -8,10 +8,10 @@ export const command = defineCommand({
   completions: ['users', 'roles'],
   mutatesCluster: true,
   prints: () => ['userGrantRole'],
-  options: (_flags, invocation) => {
+  options: (_flags, parsed) => {
     const [user = '', role = ''] = exactly(
       2,
-      invocation,
+      parsed,
       'user grant command requires user name and role name as its argument',
     );
     return { user, role };

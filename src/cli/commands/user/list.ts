@@ -7,7 +7,7 @@ export const command = defineCommand({
   mutatesCluster: false,
   flags: {},
   prints: () => ['userList'],
-  options: (_flags, invocation) => exactly(0, invocation, 'user list command requires no arguments'),
+  options: (_flags, parsed) => exactly(0, parsed, 'user list command requires no arguments'),
   run: async (context) => {
     const { auth } = await context.client();
     context.print.userList(await auth.userList(context.bounds));

@@ -15,8 +15,8 @@ export const command = defineCommand({
   completions: 'users',
   mutatesCluster: true,
   prints: () => ['userChangePassword'],
-  options: ({ interactive }, invocation) => {
-    const name = only(invocation, 'user passwd command requires user name as its argument');
+  options: ({ interactive }, parsed) => {
+    const name = only(parsed, 'user passwd command requires user name as its argument');
     return { name, newPassword: passwordFromStdin(name, interactive) };
   },
   readsBeforeLogin: (run, { newPassword }) => newPassword(run),

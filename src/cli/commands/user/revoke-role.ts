@@ -8,10 +8,10 @@ export const command = defineCommand({
   completions: ['users', 'roles'],
   mutatesCluster: true,
   prints: () => ['userRevokeRole'],
-  options: (_flags, invocation) => {
+  options: (_flags, parsed) => {
     const [name = '', role = ''] = exactly(
       2,
-      invocation,
+      parsed,
       'user revoke-role requires user name and role name as its argument',
     );
     return { name, role };

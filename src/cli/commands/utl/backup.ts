@@ -11,8 +11,8 @@ export const command = defineCommand({
   offline: true,
   onlyReports: true,
   runsLong: true,
-  options: (flags, invocation) => {
-    requireFlags(invocation, ['backupDir', 'dataDir']);
+  options: (flags, parsed) => {
+    requireFlags(parsed, ['backupDir', 'dataDir']);
     return flags;
   },
   run: (context, flags) => runBackup(context, flags, lockTimeoutMs(flags.timeout)),

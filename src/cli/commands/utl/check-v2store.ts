@@ -21,8 +21,8 @@ export const command = defineCommand({
     walDir: { ...walDirFlag, empty: 'meaningful' },
   },
   offline: true,
-  options({ dataDir, walDir }, invocation) {
-    requireFlags(invocation, ['dataDir']);
+  options({ dataDir, walDir }, parsed) {
+    requireFlags(parsed, ['dataDir']);
     return { dataDir, walDir: walDir || undefined };
   },
   async run(context, { dataDir, walDir }) {

@@ -85,8 +85,8 @@ Use it for a cluster with a single voting member, such as the etcd inside k3s. O
   onlyReports: true,
   runsLong: true,
   prints: () => ['report'],
-  options: ({ walDir, dryRun, quotaBackendBytes, force, timeout }, invocation) => ({
-    dataDir: only(invocation, 'compact requires exactly one data directory'),
+  options: ({ walDir, dryRun, quotaBackendBytes, force, timeout }, parsed) => ({
+    dataDir: only(parsed, 'compact requires exactly one data directory'),
     walDir: walDir || undefined,
     dryRun,
     force,

@@ -17,8 +17,8 @@ export const command = defineCommand({
   offline: true,
   onlyReports: true,
   runsLong: true,
-  options: ({ dataDir, timeout }, invocation) => {
-    requireFlags(invocation, ['dataDir']);
+  options: ({ dataDir, timeout }, parsed) => {
+    requireFlags(parsed, ['dataDir']);
     return { dataDir, timeout };
   },
   run: defragDataDir,

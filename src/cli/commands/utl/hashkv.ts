@@ -17,7 +17,7 @@ export const command = defineCommand({
   flags,
   offline: true,
   prints: () => ['offlineHashKv'],
-  options: ({ rev, ...file }, invocation) => ({ ...file, path: oneArgument(invocation), revision: rev }),
+  options: ({ rev, ...file }, parsed) => ({ ...file, path: oneArgument(parsed), revision: rev }),
   run: async (context, options) => {
     await withKeys(context, options, async ({ file }, signal, files) => {
       context.print.offlineHashKv(

@@ -22,8 +22,8 @@ export const command = defineCommand({
   offline: true,
   onlyReports: true,
   runsLong: true,
-  options: ({ dataDir, targetVersion, force, timeout }, invocation) => {
-    requireFlags(invocation, ['dataDir', 'targetVersion']);
+  options: ({ dataDir, targetVersion, force, timeout }, parsed) => {
+    requireFlags(parsed, ['dataDir', 'targetVersion']);
     try {
       return { dataDir, target: parseTargetVersion(targetVersion), force, lockTimeoutMs: lockTimeoutMs(timeout) };
     } catch (error) {

@@ -38,11 +38,11 @@ Exit codes: 0, the result is exact; 6, nothing is known to be missing, but no ch
   offline: true,
   runsLong: true,
   prints: () => ['report'],
-  options({ output, walDir, base, toRev, allEntries, disableAuth, timeout }, invocation) {
-    const source = only(invocation, 'salvage requires exactly one data directory or file');
+  options({ output, walDir, base, toRev, allEntries, disableAuth, timeout }, parsed) {
+    const source = only(parsed, 'salvage requires exactly one data directory or file');
     if (output === '') throw badArgs('salvage requires --output');
     if ([source, output, base].includes('-')) throw badArgs('salvage needs files: it cannot use stdin or stdout');
-    if (invocation.given.has('toRev') && toRev < 2n)
+    if (parsed.given.has('toRev') && toRev < 2n)
       throw badArgs('--to-rev must be at least 2, the revision of the first write');
     return {
       source,

@@ -27,9 +27,9 @@ Entries are requests, so a listed entry may have been rejected. The exit code is
   flags,
   offline: true,
   prints: () => ['report'],
-  options({ walDir, key, prefix, fromIndex, toIndex }, invocation) {
-    const dataDir = only(invocation, 'wal requires exactly one data directory');
-    const hasKey = invocation.given.has('key');
+  options({ walDir, key, prefix, fromIndex, toIndex }, parsed) {
+    const dataDir = only(parsed, 'wal requires exactly one data directory');
+    const hasKey = parsed.given.has('key');
     if (prefix && !hasKey) throw badArgs('--prefix requires --key');
     if (toIndex > 0n && toIndex < fromIndex) throw badArgs('--to-index must not be less than --from-index');
     const keys = prefix ? prefixRange(keyBytes(key)) : { key: keyBytes(key) };

@@ -19,18 +19,18 @@ const flags = {
 
 interface Options {
   readonly flags: FlagValues<typeof flags>;
-  readonly invocation: Arguments;
+  readonly parsed: Arguments;
   readonly values: ValueOptions;
 }
 
-async function run(context: Context, { flags, invocation, values }: Options): Promise<void> {
+async function run(context: Context, { flags, parsed, values }: Options): Promise<void> {
   checkEnvironment(context.io.env);
   const printer = await updatePrinter(context, values);
   if (flags.interactive) {
     const { watchInteractively } = await import('./interactive.ts');
     return watchInteractively(context, (await context.client()).watch, printer);
   }
-  const order = watchOrder(flags, invocation, context.io.env);
+  const order = watchOrder(flags, parsed, context.io.env);
   if (awaitsState(flags) && order.exec.length > 0) {
     context.report(
       explained(
@@ -64,16 +64,16 @@ not resume from it: use --initial. With --debounce, the variables describe the l
   completions: 'keys',
   takesKey: true,
   mutatesCluster: false,
-  onlyReports: ({ flags, invocation: { args, argsBeforeDash = args.length } }) =>
+  onlyReports: ({ flags, parsed: { args, argsBeforeDash = args.length } }) =>
     !flags.interactive && argsBeforeDash < args.length,
   runsLong: true,
   flags,
   waits: true,
   variables: ['ETCDCTL_WATCH_KEY', 'ETCDCTL_WATCH_RANGE_END'],
   prints: ({ values }) => [watchMethod(values)],
-  options: (flags, invocation): Options => {
-    checkFlags(flags, invocation.argsBeforeDash !== undefined);
-    return { flags, invocation, values: valueOptions(flags, invocation.given) };
+  options: (flags, parsed): Options => {
+    checkFlags(flags, parsed.argsBeforeDash !== undefined);
+    return { flags, parsed, values: valueOptions(flags, parsed.given) };
   },
   run,
 });

@@ -9,7 +9,7 @@ import {
   variableName,
 } from '../../connection/index.ts';
 import type { Io } from '../../io/io.ts';
-import type { Parsed } from '../program.ts';
+import { type Parsed, withFlags } from '../program.ts';
 
 /** A command of Go's that reads one member refuses several endpoints, so no script depends on their adding up. */
 const addsUp = ({ endpointUse }: TargetTraits, isGo: boolean): boolean =>
@@ -20,26 +20,18 @@ const addsUp = ({ endpointUse }: TargetTraits, isGo: boolean): boolean =>
  * @param isGo whether Go's etcdctl accepts the command line
  */
 export function withChosenEndpoints(io: Io, command: TargetTraits, isGo: boolean, parsed: Parsed): Parsed {
-  const { values, invocation, texts } = parsed;
+  const { flags, typed, texts } = parsed;
   const lists = (key: string): EndpointList[] => texts(key).map((text) => globalFlags.endpoints.parse(text));
-  if (!('onlyEndpoints' in values)) return parsed;
+  if (!('onlyEndpoints' in flags)) return parsed;
   const only = onlyEndpoints(lists('onlyEndpoints').at(-1), io.env[variableName('onlyEndpoints')]);
   if (only !== undefined) {
-    const given = new Set([...invocation.given, 'endpoints']);
     const endpointTexts = [texts('onlyEndpoints').at(-1) ?? io.env[variableName('onlyEndpoints')] ?? ''];
     const { endpoints } = narrowed([only]);
-    return {
-      ...parsed,
-      values: { ...values, endpoints, onlyEndpoints: only },
-      invocation: { ...invocation, given, endpointTexts },
-    };
+    const withEndpoints = { ...parsed, typed: new Map(typed).set('endpoints', endpoints), endpointTexts };
+    return withFlags(withEndpoints, { endpoints, onlyEndpoints: only });
   }
-  if (!invocation.given.has('endpoints')) return parsed;
+  if (!typed.has('endpoints')) return parsed;
   const { endpoints, added } = (addsUp(command, isGo) ? addedUp : narrowed)(lists('endpoints'));
   const endpointLists = added.length === 0 ? undefined : { lists: added, mustBeOneCluster: !addsUp(command, isGo) };
-  return {
-    ...parsed,
-    values: { ...values, endpoints },
-    invocation: { ...invocation, endpointLists, endpointTexts: texts('endpoints') },
-  };
+  return withFlags({ ...parsed, endpointLists, endpointTexts: texts('endpoints') }, { endpoints });
 }
