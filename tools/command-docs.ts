@@ -3,7 +3,7 @@ import { etcdctlTree } from '../src/cli/etcdctl-tree.ts';
 import { etcdutlTree } from '../src/cli/etcdutl-tree.ts';
 import type { FlagSpecs } from '../src/cli/flags/index.ts';
 import { aliasOf, type CommandNode } from '../src/cli/program/command-node.ts';
-import { examplesOf } from '../src/cli/program/help.ts';
+import { examplesOf } from '../src/cli/program/help/help.ts';
 import { inheritedFlags } from '../src/cli/program/program.ts';
 
 export interface CommandDoc {

@@ -1,7 +1,7 @@
 import type { AnyCommand } from '../program/command.ts';
 import { defineCommand } from '../program/command.ts';
 import type { CommandNode } from '../program/command-node.ts';
-import { optionsText } from '../program/help.ts';
+import { optionsText } from '../program/help/help.ts';
 import { wrappingWidth } from '../io/audience.ts';
 
 /** The `options` command of a tool, which lists the global flags. */

@@ -15,7 +15,7 @@ import { askedFormat, type CommandLine, type Start } from './invocation.ts';
 import { argumentCount } from './mistakes.ts';
 import type { TreeCommand } from './program.ts';
 import { reportError } from './report-error.ts';
-import { withUsageHint } from './usage-hint.ts';
+import { withUsageHint } from './help/usage-hint.ts';
 
 /**
  * @param hasOptions whether the command has accepted its arguments
@@ -77,7 +77,7 @@ async function report(start: Start, selected: TreeCommand, error: unknown): Prom
   const words = argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv;
   const { exitCode, showUsage } = await reportError(start, explained, argv, dashTexts(words, selected.flags));
   if (showUsage) {
-    const { printUsage } = await import('./help.ts');
+    const { printUsage } = await import('./help/help.ts');
     printUsage(start, selected);
   }
   return exitCode;

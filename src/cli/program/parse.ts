@@ -19,13 +19,13 @@ export async function parse(given: Start): Promise<Invocation | number> {
   let line: CommandLine | undefined;
   try {
     if ((argv[0] === '__complete' || argv[0] === '__completeNoDesc') && argv.length > 1) {
-      const { complete } = await import('./complete.ts');
+      const { complete } = await import('./completion/complete.ts');
       return await complete(start);
     }
     const parsed = await program.select(argv);
     const command = await commandOf(program.selected, parsed);
     if (command === undefined) {
-      const { printHelp } = await import('./help.ts');
+      const { printHelp } = await import('./help/help.ts');
       printHelp(start, program.selected);
       return ExitCode.Success;
     }

@@ -1,8 +1,8 @@
 import { type AnyCommand, defineCommand } from '../../program/command.ts';
 import type { CommandNode } from '../../program/command-node.ts';
-import { helpProse, printHelp } from '../../program/help.ts';
+import { helpProse, printHelp } from '../../program/help/help.ts';
 import { findCommand, type TreeCommand } from '../../program/program.ts';
-import { unknownTopic } from '../../program/usage-hint.ts';
+import { unknownTopic } from '../../program/help/usage-hint.ts';
 import type { Topic } from './topics.ts';
 
 /** Creates a tool's `help` command. The tool is a parameter, because its command tree contains this command. */

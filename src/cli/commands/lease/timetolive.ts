@@ -1,7 +1,7 @@
 import { defineCommand } from '../../program/command.ts';
 import { bool } from '../../flags/index.ts';
 import { leaseIdArgument, only } from '../../command-parts/arguments.ts';
-import { ttlOfKeyHint } from '../../program/recipes.ts';
+import { ttlOfKeyHint } from '../../program/help/recipes.ts';
 import { asBadConnection } from './failures.ts';
 
 const flags = {

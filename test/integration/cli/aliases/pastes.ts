@@ -239,7 +239,7 @@ export const PASTES: readonly Paste[] = [
   },
   {
     title: 'the search in keys and values',
-    covers: ['cli/program/recipes.ts', 'cli/browser/views/level.ts'],
+    covers: ['cli/program/help/recipes.ts', 'cli/browser/views/level.ts'],
     expected: 'works',
     async run(desk) {
       await put(desk.main, '/found', 'TEXT');

@@ -3,7 +3,7 @@ import { globalFlags } from '../../../../src/cli/connection/index.ts';
 import { etcdctlTree } from '../../../../src/cli/etcdctl-tree.ts';
 import { flagName } from '../../../../src/cli/flags/index.ts';
 import { findCommand } from '../../../../src/cli/program/program.ts';
-import { v2Hints } from '../../../../src/cli/program/v2-hints.ts';
+import { v2Hints } from '../../../../src/cli/program/help/v2-hints.ts';
 import { v2Commands } from '../../../../src/cli/v2/commands/index.ts';
 import { v2Globals } from '../../../../src/cli/v2/globals.ts';
 import { textOf } from '../../../support/advice.ts';

@@ -1,10 +1,10 @@
-import { type Advice, type Detail, etcdctl, hint, quote } from '../../base/index.ts';
-import { CliError, commandError, withDetails } from '../errors/errors.ts';
-import { ExitCode } from '../errors/exit-codes.ts';
-import { type FlagError, flagName, scanFlags, UnknownCommandError } from '../flags/index.ts';
-import { secondsHint } from '../flags/seconds.ts';
-import type { CommandNode } from './command-node.ts';
-import type { TreeCommand } from './program.ts';
+import { type Advice, type Detail, etcdctl, hint, quote } from '../../../base/index.ts';
+import { CliError, commandError, withDetails } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
+import { type FlagError, flagName, scanFlags, UnknownCommandError } from '../../flags/index.ts';
+import { secondsHint } from '../../flags/seconds.ts';
+import type { CommandNode } from '../command-node.ts';
+import type { TreeCommand } from '../program.ts';
 import { conditionFlagHint, recipeFor, timeFlagHint, waitFlagHint } from './recipes.ts';
 import { suggestCommands, suggestFlag } from './suggestions.ts';
 import { HOW_TO_GET_V2, v2Hints } from './v2-hints.ts';

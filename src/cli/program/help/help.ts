@@ -3,17 +3,17 @@
  * commander, which writes the text.
  */
 import type { Help, Option } from 'commander';
-import type { Run } from '../io/run.ts';
-import { type Adviser, exampleText } from '../io/adviser.ts';
-import type { AnyCommand } from './command.ts';
-import type { CommandNode } from './command-node.ts';
-import type { FlagSpecs } from '../flags/index.ts';
-import { flagLines, flagUsages } from '../flags/usage.ts';
-import { fitCommand, reflow, twoColumns } from './help-layout.ts';
-import type { Io } from '../io/io.ts';
-import { FlagOption, hasOptionsCommand, helpFlag, shownInheritedFlags, type TreeCommand } from './program.ts';
+import type { Run } from '../../io/run.ts';
+import { type Adviser, exampleText } from '../../io/adviser.ts';
+import type { AnyCommand } from '../command.ts';
+import type { CommandNode } from '../command-node.ts';
+import type { FlagSpecs } from '../../flags/index.ts';
+import { flagLines, flagUsages } from '../../flags/usage.ts';
+import { fitCommand, reflow, twoColumns } from './layout.ts';
+import type { Io } from '../../io/io.ts';
+import { FlagOption, hasOptionsCommand, helpFlag, shownInheritedFlags, type TreeCommand } from '../program.ts';
 import { recipeInHelp } from './recipes.ts';
-import { wrappingWidth } from '../io/audience.ts';
+import { wrappingWidth } from '../../io/audience.ts';
 
 const smallestNameColumn = 11; // cobra pads command names to at least this width
 

@@ -1,20 +1,20 @@
 import { devNull } from 'node:os';
-import { printable, rawTextBytes, utf8DecodeStrict, utf8Encode } from '../../base/index.ts';
-import { withTimeLimit } from '../../base/waiting/wait.ts';
-import type { Client } from '../../client/index.ts';
-import { RoundTrip } from '../../client/pages/round-trip.ts';
-import { listKeys } from '../../operations/list/index.ts';
-import type { Io } from '../io/io.ts';
-import { runOn } from '../io/run.ts';
-import { type ClusterNames, defineCommand } from './command.ts';
-import type { CommandNode } from './command-node.ts';
-import { type Start, validate } from './invocation.ts';
-import type { LiveContext } from './live-context.ts';
-import { open } from './open.ts';
-import { hex, hex16 } from '../printers/text.ts';
-import { type Parsed, TreeCommand } from './program.ts';
-import { withChosenEndpoints } from './target/chosen-endpoints.ts';
-import { resolve } from './target/target.ts';
+import { printable, rawTextBytes, utf8DecodeStrict, utf8Encode } from '../../../base/index.ts';
+import { withTimeLimit } from '../../../base/waiting/wait.ts';
+import type { Client } from '../../../client/index.ts';
+import { RoundTrip } from '../../../client/pages/round-trip.ts';
+import { listKeys } from '../../../operations/list/index.ts';
+import type { Io } from '../../io/io.ts';
+import { runOn } from '../../io/run.ts';
+import { type ClusterNames, defineCommand } from '../command.ts';
+import type { CommandNode } from '../command-node.ts';
+import { type Start, validate } from '../invocation.ts';
+import type { LiveContext } from '../live-context.ts';
+import { open } from '../open.ts';
+import { hex, hex16 } from '../../printers/text.ts';
+import { type Parsed, TreeCommand } from '../program.ts';
+import { withChosenEndpoints } from '../target/chosen-endpoints.ts';
+import { resolve } from '../target/target.ts';
 
 /** The timeout for keys is short, because they are completed level by level, with many presses of Tab. */
 const KEYS_TIMEOUT_MS = 300;

@@ -1,14 +1,14 @@
-import { ContextStore } from '../connection/contexts/index.ts';
-import type { CommandNode } from './command-node.ts';
-import type { CompletionSource } from './command.ts';
-import type { Candidate, CommandLine } from './complete-names.ts';
-import { type FlagSpec, type FlagSpecs, flagName, scanFlags } from '../flags/index.ts';
-import { globalFlags } from '../connection/index.ts';
-import { METRICS_FORMAT } from '../printers/printer.ts';
-import { ExitCode } from '../errors/exit-codes.ts';
-import type { Io } from '../io/io.ts';
-import type { Start } from './invocation.ts';
-import { findCommand, helpFlag, shownInheritedFlags } from './program.ts';
+import { ContextStore } from '../../connection/contexts/index.ts';
+import type { CommandNode } from '../command-node.ts';
+import type { CompletionSource } from '../command.ts';
+import type { Candidate, CommandLine } from './names.ts';
+import { type FlagSpec, type FlagSpecs, flagName, scanFlags } from '../../flags/index.ts';
+import { globalFlags } from '../../connection/index.ts';
+import { METRICS_FORMAT } from '../../printers/printer.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
+import type { Io } from '../../io/io.ts';
+import type { Start } from '../invocation.ts';
+import { findCommand, helpFlag, shownInheritedFlags } from '../program.ts';
 
 /**
  * What the shell does if there are no candidates: complete file names (0) or nothing (4). The
@@ -115,18 +115,18 @@ async function candidatesOf(
   if (typeof source === 'object') return fitting(source.words);
   if (source === 'contexts') return fitting(contextNames(start.io));
   if (source === 'kinds') {
-    const { builtInResources } = await import('../../ecosystem/kubernetes/index.ts');
+    const { builtInResources } = await import('../../../ecosystem/kubernetes/index.ts');
     return fitting(builtInResources());
   }
   if (!isClusterKnown) return [];
-  const { completeNames } = await import('./complete-names.ts');
+  const { completeNames } = await import('./names.ts');
   return completeNames(start, source, line);
 }
 
 async function aliasOf({ env }: Io) {
   const text = env['COMP_COMMAND_TEXT'];
   if (!text) return { args: [], env };
-  const { readAlias } = await import('./complete-alias.ts');
+  const { readAlias } = await import('./alias.ts');
   return readAlias(text, env);
 }
 

@@ -1,7 +1,7 @@
 /** Finds out what an alias or a function adds to the command line that is being completed. Nothing is run. */
-import { attempt } from '../../base/index.ts';
-import { type Environment, findCalls, unknownIn } from '../../ecosystem/shell/index.ts';
-import { expandHome, homeDirectory } from '../connection/index.ts';
+import { attempt } from '../../../base/index.ts';
+import { type Environment, findCalls, unknownIn } from '../../../ecosystem/shell/index.ts';
+import { expandHome, homeDirectory } from '../../connection/index.ts';
 
 /** Stands for the words that the user has typed after the command's name. */
 const TYPED = '__typed_words__';

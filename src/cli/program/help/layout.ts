@@ -1,5 +1,5 @@
 /** Fits help to the width of a terminal. Lines break only between words. */
-import { wrapCommand, wrapWords } from '../printers/wrap-advice.ts';
+import { wrapCommand, wrapWords } from '../../printers/wrap-advice.ts';
 
 /** A flag or a command, and its description. */
 interface Entry {

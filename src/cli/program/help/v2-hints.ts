@@ -1,6 +1,6 @@
 /** Hints for the commands and flags of v2 in a command line that went to v3: their v3 equivalents, and how to get v2. */
-import { advice, type Advice, etcdctl, inline } from '../../base/index.ts';
-import { REPLACES_FILE } from '../io/replaced-release.ts';
+import { advice, type Advice, etcdctl, inline } from '../../../base/index.ts';
+import { REPLACES_FILE } from '../../io/replaced-release.ts';
 
 /** Follows the hints of `v2Hints`. */
 export const HOW_TO_GET_V2 = [
