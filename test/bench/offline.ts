@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { nodeFiles } from '../../src/base/files/node-files.ts';
 import { BulkWriter } from '../../src/storage/bbolt/index.ts';
 import type { EtcdRelease } from '../support/servers/binaries.ts';
-import { encodeKeyValue, revisionBytes } from '../unit/offline/snapshot/history.ts';
+import { encodeKeyValue, revisionBytes } from '../support/offline/history.ts';
 import { AS_GO, copyOf, offlineTools, type Tools } from './contenders.ts';
 import { type Contender, inTurn, median } from './measure.ts';
 import type { Report } from './report.ts';

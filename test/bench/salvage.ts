@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { ExitCode } from '../../src/cli/errors/exit-codes.ts';
 import type { EtcdRelease } from '../support/servers/binaries.ts';
 import { goName, standalonePath } from './contenders.ts';
-import { Log, put, WAL } from '../unit/offline/rescue/fixture.ts';
+import { Log, put, WAL } from '../support/offline/rescue-fixture.ts';
 import { type Contender, inTurn } from './measure.ts';
 import { writeSnapshot } from './offline.ts';
 import type { Report } from './report.ts';

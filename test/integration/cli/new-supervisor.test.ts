@@ -4,7 +4,7 @@ import { appendFileSync, cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { NodeRoot } from '../../support/host/node-root.ts';
-import { databaseOf, someHistory, withDigest } from '../../unit/cli/commands/offline/scratch.ts';
+import { databaseOf, someHistory, withDigest } from '../../support/offline/scratch.ts';
 
 const PROJECT = join(import.meta.dirname, '../../..');
 

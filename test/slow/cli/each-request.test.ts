@@ -7,7 +7,7 @@ import { openClient } from '../../../src/client/index.ts';
 import { runCli } from '../../support/cli.ts';
 import { FailingRequests, REQUEST_FAULTS, type RequestFault } from '../../support/fakes/failing-requests.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
-import { setUp } from '../../unit/library/support.ts';
+import { setUp } from '../../support/library.ts';
 
 type Keys = Readonly<Record<string, string>>;
 

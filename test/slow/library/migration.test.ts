@@ -6,7 +6,7 @@ import { runInThisContext } from 'node:vm';
 import * as etcd3 from 'etcd3';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import * as library from '../../../src/library/index.ts';
-import { all, open, setUp } from '../../unit/library/support.ts';
+import { all, open, setUp } from '../../support/library.ts';
 import { until } from '../../support/until.ts';
 import { features, variants } from './etcd3-features.ts';
 

@@ -13,7 +13,7 @@ import { findReleases } from '../../support/servers/binaries.ts';
 import { byDepth, seeds } from '../../support/depth.ts';
 import { Random } from '../../support/random.ts';
 import { skipped } from '../../support/skipped.ts';
-import { all, eventually, open } from '../../unit/library/support.ts';
+import { all, eventually, open } from '../../support/library.ts';
 import { servers, Stage } from './stage.ts';
 
 const SEEDS = seeds(byDepth({ full: 1, soak: 5 }));

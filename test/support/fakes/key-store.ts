@@ -18,7 +18,7 @@ import {
   text,
   txn,
   opPut,
-} from '../../unit/server/mvcc/harness.ts';
+} from '../mvcc/harness.ts';
 import { type FakeClient, fakeClient, stream } from './fake-client.ts';
 import { MadeUpMachine } from './temporary-space.ts';
 import { linesOf } from '../advice.ts';

@@ -5,7 +5,7 @@ import { firstKeys } from '../../../src/embed/data/first-keys.ts';
 import { checkedSnapshotStream } from '../../../src/offline/snapshot/index.ts';
 import { readInput } from '../../../src/operations/export-import/index.ts';
 import { zipOf } from '../../support/archives.ts';
-import { databaseOf, someHistory, withDigest } from '../cli/commands/offline/scratch.ts';
+import { databaseOf, someHistory, withDigest } from '../../support/offline/scratch.ts';
 
 const [MIB, GIB] = [2 ** 20, 2 ** 30];
 const database = databaseOf(someHistory());

@@ -1,6 +1,6 @@
 import { expect, expectTypeOf, it } from 'vitest';
 import { bytes, connect, json, keyBytes } from '../../../src/library/index.ts';
-import { open, setUp } from './support.ts';
+import { open, setUp } from '../../support/library.ts';
 
 async function rejects(message: string, call: () => unknown): Promise<void> {
   const error = { reason: 'options', mayHaveBeenApplied: false, message: expect.stringContaining(message) };

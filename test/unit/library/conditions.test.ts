@@ -1,7 +1,7 @@
 /** What the library writes, reads and refuses for each option of a condition, a range and a draft. */
 import { describe, expect, it } from 'vitest';
 import { connect, type Draft } from '../../../src/library/index.ts';
-import { all, eventually, open, setUp } from './support.ts';
+import { all, eventually, open, setUp } from '../../support/library.ts';
 
 describe('atomically', () => {
   it('a draft refuses a put below a prefix that it deletes, and the deletion still happens', async () => {

@@ -1,7 +1,7 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { bytes, json, keyBytes } from '../../../src/library/index.ts';
-import { all, eventually, linkTo, open, setUp } from './support.ts';
+import { all, eventually, linkTo, open, setUp } from '../../support/library.ts';
 
 it('a namespace confines ranges, transactions, watches and locks to its prefix', async () => {
   const { etcd, cluster } = await setUp({ data: { a: '', 'n/m/a': '1', 'n/z': '' } });

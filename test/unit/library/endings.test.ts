@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type Etcd, type EtcdError, type Held, json } from '../../../src/library/index.ts';
-import { eventually, linkTo, open, setUp } from './support.ts';
+import { eventually, linkTo, open, setUp } from '../../support/library.ts';
 
 const fired = (signal: AbortSignal) => (signal.aborted ? undefined : once(signal, 'abort'));
 const idle = ({ signal }: Held) => sleep(600_000, undefined, { signal });

@@ -8,7 +8,7 @@ import { type Cluster, startCluster } from '../../../src/embed/index.ts';
 import { connect, keyRange, PermissionType } from '../../../src/library/index.ts';
 import { doctor, saveBackup } from '../../../src/library/operations/index.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
-import { eventually } from './support.ts';
+import { eventually } from '../../support/library.ts';
 
 const AsyncFunction: new (...words: string[]) => (...values: unknown[]) => Promise<void> = Object.getPrototypeOf(
   async () => undefined,

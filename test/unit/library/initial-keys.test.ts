@@ -7,7 +7,7 @@ import { runOffline } from '../../support/cli.ts';
 import type { Link } from '../../support/servers/link.ts';
 import { lastingPorts } from '../../support/servers/ports.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
-import { linkTo, open, setUp } from './support.ts';
+import { linkTo, open, setUp } from '../../support/library.ts';
 
 const TIMEOUT_MS = 1000;
 /** More keys than the first page has. */

@@ -10,7 +10,7 @@ import { kv } from '../../../src/protocol/wire/services/kv.ts';
 import { lease } from '../../../src/protocol/wire/services/lease.ts';
 import { maintenance } from '../../../src/protocol/wire/services/maintenance.ts';
 import { watch } from '../../../src/protocol/wire/services/watch.ts';
-import { eventually, setUp } from './support.ts';
+import { eventually, setUp } from '../../support/library.ts';
 
 /** A client whose requests pass a relay, which records them and can hold them up. */
 async function observed(options: Partial<ConnectOptions> = {}) {

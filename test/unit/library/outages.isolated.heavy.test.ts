@@ -6,7 +6,7 @@ import { doctor } from '../../../src/library/operations/index.ts';
 import { type Address, GrpcError, StatusCode } from '../../../src/protocol/grpc/index.ts';
 import { GrpcServer, openPipe } from '../../../src/protocol/grpc/server/index.ts';
 import { kv } from '../../../src/protocol/wire/services/kv.ts';
-import { eventually, linkTo, open, setUp } from './support.ts';
+import { eventually, linkTo, open, setUp } from '../../support/library.ts';
 
 it('when a connection stops responding, the library retries reads and watches on another connection, but not writes', async () => {
   const { cluster, etcd: direct } = await setUp();

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { AlarmAction, AlarmType, type Etcd, EtcdError, keyRange, PermissionType } from '../../../src/library/index.ts';
 import { Recovery } from '../../../src/library/recovery.ts';
-import { eventually, setUp } from './support.ts';
+import { eventually, setUp } from '../../support/library.ts';
 
 async function setAlarm(etcd: Etcd, action: AlarmAction): Promise<void> {
   const { header } = await etcd.rpc.maintenance.status();

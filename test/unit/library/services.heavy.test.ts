@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type ConnectionState, connect, json } from '../../../src/library/index.ts';
-import { eventually, linkTo, open, setUp } from './support.ts';
+import { eventually, linkTo, open, setUp } from '../../support/library.ts';
 
 describe('a registration', () => {
   it('register() writes its key again after a deletion or a revoked lease, and removes the key on close()', async () => {

@@ -4,7 +4,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { keyRange, PermissionType } from '../../../src/library/index.ts';
 import { byConnection, byRequest, recodingProxy } from '../../support/servers/balancers.ts';
 import { lastingPorts } from '../../support/servers/ports.ts';
-import { eventually, linkTo, open, setUp } from './support.ts';
+import { eventually, linkTo, open, setUp } from '../../support/library.ts';
 
 /** A user who may use the keys under `app/`. */
 async function setUpUser() {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Cluster } from '../../../src/embed/index.ts';
 import { keyRange, PermissionType } from '../../../src/library/index.ts';
-import { eventually, linkTo, open, setUp } from './support.ts';
+import { eventually, linkTo, open, setUp } from '../../support/library.ts';
 
 async function metric({ endpoints }: Cluster, name: string): Promise<number> {
   const text = await (await fetch(`${endpoints[0]}/metrics`)).text();

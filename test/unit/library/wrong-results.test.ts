@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { describe, expect, it, vi } from 'vitest';
 import { bytes, type Held } from '../../../src/library/index.ts';
-import { all, eventually, linkTo, open, setUp } from './support.ts';
+import { all, eventually, linkTo, open, setUp } from '../../support/library.ts';
 
 describe('withLock', () => {
   async function setUpRevoking() {

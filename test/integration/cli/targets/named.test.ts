@@ -9,7 +9,7 @@ import { Home } from '../../../support/home.ts';
 import { run } from '../../../support/processes/run.ts';
 import { serverSubject } from '../../../support/processes/subject.ts';
 import { wordsOf } from '../../../support/words.ts';
-import { MANIFEST, node } from '../../../unit/cli/connection/local/node.ts';
+import { MANIFEST, node } from '../../../support/host/local-node.ts';
 import { nodeOf, type Server, startServers } from './servers.ts';
 
 const DEAD = 'http://127.0.0.1:1';

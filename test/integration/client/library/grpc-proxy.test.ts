@@ -3,7 +3,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { grpcProxy } from '../../../support/servers/balancers.ts';
 import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
 import { lastingPorts } from '../../../support/servers/ports.ts';
-import { eventually, open, setUp } from '../../../unit/library/support.ts';
+import { eventually, open, setUp } from '../../../support/library.ts';
 
 describeEtcd('the library behind the gRPC proxy of etcd', ({ etcd: binary }) => {
   it('behind the gRPC proxy, a watch from an old revision gets every event while another watch is up to date', async () => {

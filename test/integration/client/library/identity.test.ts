@@ -4,7 +4,7 @@ import { doctor } from '../../../../src/library/operations/index.ts';
 import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
 import { ALICE, enableAuth } from '../../../support/servers/etcd-auth.ts';
 import { startCluster } from '../../../support/servers/etcd-server.ts';
-import { open } from '../../../unit/library/support.ts';
+import { open } from '../../../support/library.ts';
 
 describeEtcd("a user with root's client certificate, on etcd", (release) => {
   it.each(['simple', 'JWT'])(

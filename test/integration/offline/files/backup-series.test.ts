@@ -10,7 +10,7 @@ import { findReleases, SERIES } from '../../../support/servers/binaries.ts';
 import { runCli, runOffline } from '../../../support/cli.ts';
 import { describeReleases } from '../../../support/servers/describe-etcd.ts';
 import { startCluster } from '../../../support/servers/etcd-server.ts';
-import { useScratch } from '../../../unit/cli/commands/offline/scratch.ts';
+import { useScratch } from '../../../support/offline/scratch.ts';
 
 const scratch = useScratch();
 

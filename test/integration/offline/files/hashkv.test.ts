@@ -12,7 +12,7 @@ import {
   put,
   txn,
   type World,
-} from '../../../unit/server/mvcc/harness.ts';
+} from '../../../support/mvcc/harness.ts';
 import { skipped } from '../../../support/skipped.ts';
 
 const TIMEOUT_MS = 180_000;

@@ -1,8 +1,8 @@
 /** Auth requests, each in two forms: for the JSON gateway of a real member, and as a call to our auth store. */
 import type { Access, AuthStore, Identity } from '../../../../src/server/auth/index.ts';
 import { Permission_Type, type RequestOp } from '../../../../src/protocol/wire/index.ts';
-import { bytes, newUser } from '../../../unit/server/auth/auth-world.ts';
-import { compare, del, get, put, txn } from '../../../unit/server/auth/requests.ts';
+import { bytes, newUser } from '../../../support/auth/auth-world.ts';
+import { compare, del, get, put, txn } from '../../../support/auth/requests.ts';
 
 type AddUser = (auth: AuthStore, name: string, without: boolean) => Promise<void>;
 

@@ -12,7 +12,7 @@ import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-se
 import { base64, Gateway } from '../../../support/servers/gateway.ts';
 import { dumpOf, MemoryBuckets } from '../../../support/fakes/memory-buckets.ts';
 import { BATTERY, POLICY, REFUSALS } from './auth-steps.ts';
-import { authWorld, newUser } from '../../../unit/server/auth/auth-world.ts';
+import { authWorld, newUser } from '../../../support/auth/auth-world.ts';
 import type { BucketName } from '../../../../src/storage/schema/index.ts';
 
 const TIMEOUT_MS = 180_000;

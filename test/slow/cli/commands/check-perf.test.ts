@@ -3,7 +3,7 @@ import { ClientError } from '../../../../src/client/index.ts';
 import { type CliRun, runCli } from '../../../support/cli.ts';
 import { type FakeClient, fakeClient, type Stubs } from '../../../support/fakes/fake-client.ts';
 import { type FakeIo, fakeIo } from '../../../support/fakes/fake-io.ts';
-import { bytes, firstOf } from '../../../unit/cli/commands/sessions.ts';
+import { bytes, firstOf } from '../../../support/cli-sessions.ts';
 
 /** Answers after 20 ms on the fake clock. */
 const steady = async (): Promise<object> => {

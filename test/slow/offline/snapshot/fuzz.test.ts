@@ -7,7 +7,7 @@ import { liveKeys } from '../../../../src/offline/snapshot/read/live-keys.ts';
 import { snapshotStatus } from '../../../../src/offline/snapshot/read/status.ts';
 import { verifySnapshot } from '../../../../src/offline/snapshot/verify/verify.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
-import { History } from '../../../unit/offline/snapshot/history.ts';
+import { History } from '../../../support/offline/history.ts';
 
 const PATH = '/db';
 

@@ -1,9 +1,9 @@
 import type { ServerHttp2Stream } from 'node:http2';
 import { describe, expect, it } from 'vitest';
 import { StatusCode } from '../../../../src/protocol/grpc/index.ts';
-import { answer, frame, grpcHeaders, serveHttp2 } from '../../../unit/protocol/grpc/bad-server.ts';
-import { against, toServer } from '../../../unit/protocol/grpc/harness.ts';
-import { drain, echo, textMethod } from '../../../unit/protocol/grpc/methods.ts';
+import { answer, frame, grpcHeaders, serveHttp2 } from '../../../support/grpc/bad-server.ts';
+import { against, toServer } from '../../../support/grpc/harness.ts';
+import { drain, echo, textMethod } from '../../../support/grpc/methods.ts';
 
 const KIB = 1024;
 const MIB = 1024 * KIB;

@@ -23,8 +23,8 @@ import {
   text,
   txn,
   type World,
-} from '../../../unit/server/mvcc/harness.ts';
-import { Model, ModelError, type Pair, pairOf } from '../../../unit/server/mvcc/model.ts';
+} from '../../../support/mvcc/harness.ts';
+import { Model, ModelError, type Pair, pairOf } from '../../../support/mvcc/model.ts';
 
 const SEED = 20_261_123;
 const LEASES = [11n, 12n];

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { RecordLog } from '../../../../src/server/mvcc/history/record-log.ts';
-import { bytes, text } from '../../../unit/server/mvcc/harness.ts';
+import { bytes, text } from '../../../support/mvcc/harness.ts';
 
 /** Creates a log of `count` puts, two per revision from revision 2 on, and returns it with the record ids. */
 function filled(count: number, valueOf: (i: number) => string = String): { log: RecordLog; ids: number[] } {

@@ -3,8 +3,8 @@ import { Checker } from '../../../../src/storage/bbolt/index.ts';
 import { encodeFreelist, readFreelist } from '../../../../src/storage/bbolt/freelist.ts';
 import { encodeMeta } from '../../../../src/storage/bbolt/meta.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
-import { DamagedFile } from '../../../unit/storage/bbolt/damage.ts';
-import { databaseOf, fileWith, PATH, problemsOf } from '../../../unit/storage/bbolt/trees.ts';
+import { DamagedFile } from '../../../support/bbolt/damage.ts';
+import { databaseOf, fileWith, PATH, problemsOf } from '../../../support/bbolt/trees.ts';
 
 /** Creates a file whose pages from 4 on are free, except for the last pages, which hold the freelist. */
 function fileWithFree(count: number): MemoryFiles {

@@ -10,7 +10,7 @@ import {
 } from '../../../../src/storage/bbolt/index.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { encodeMeta } from '../../../../src/storage/bbolt/meta.ts';
-import { anyOptions, anyTree, fileWith, PATH, type Tree } from '../../../unit/storage/bbolt/trees.ts';
+import { anyOptions, anyTree, fileWith, PATH, type Tree } from '../../../support/bbolt/trees.ts';
 
 /** Runs a function on arbitrary bytes. It may only throw a `BboltError`, whose message is then returned. */
 function survives(run: () => void): string | undefined {

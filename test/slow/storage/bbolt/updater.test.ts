@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { Updater, type WriteBucket } from '../../../../src/storage/bbolt/index.ts';
 import { FreePages } from '../../../../src/storage/bbolt/free-pages.ts';
 import type { MemoryFiles } from '../../../support/fakes/memory-files.ts';
-import { databaseOf, fileWith, PATH, problemsOf, readTree, type Tree } from '../../../unit/storage/bbolt/trees.ts';
+import { databaseOf, fileWith, PATH, problemsOf, readTree, type Tree } from '../../../support/bbolt/trees.ts';
 
 /** A put of `size` bytes, or a deletion, for one of a few keys. */
 type Change = readonly [key: number, size: number, isPut: boolean];

@@ -12,7 +12,7 @@ import {
   segmentPaths,
   summary,
   writeSample,
-} from '../../../unit/storage/wal/sample-log.ts';
+} from '../../../support/wal/sample-log.ts';
 
 const BATCHES = 12;
 

@@ -14,7 +14,7 @@ import {
   segmentPaths,
   summary,
   writeSample,
-} from '../../../unit/storage/wal/sample-log.ts';
+} from '../../../support/wal/sample-log.ts';
 
 /** A log with several segments, shared by the tests, because reading never changes it. */
 const sample = new MemoryFiles();

@@ -10,7 +10,7 @@ import { TemporarySnapshots } from '../../../../src/operations/history/index.ts'
 import { decodeMeta, encodeMeta } from '../../../../src/storage/bbolt/meta.ts';
 import { fakeClient, stream } from '../../../support/fakes/fake-client.ts';
 import { MadeUpMachine, MIB, RESERVE_BYTES, withRoom } from '../../../support/fakes/temporary-space.ts';
-import { databaseOf, someHistory, withDigest } from '../../cli/commands/offline/scratch.ts';
+import { databaseOf, someHistory, withDigest } from '../../../support/offline/scratch.ts';
 
 const GIB = 1024 * MIB;
 const block = new Uint8Array(MIB);

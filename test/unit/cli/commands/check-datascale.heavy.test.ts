@@ -5,7 +5,7 @@ import { type CliRun, runCli } from '../../../support/cli.ts';
 import { type FakeClient, fakeClient, type Stubs } from '../../../support/fakes/fake-client.ts';
 import { type FakeIo, fakeIo } from '../../../support/fakes/fake-io.ts';
 import { portOf } from '../../../support/servers/ports.ts';
-import { bytes } from './sessions.ts';
+import { bytes } from '../../../support/cli-sessions.ts';
 
 const prefix = '/etcdctl-check-datascale/';
 const start =

@@ -4,7 +4,7 @@ import { ClientError } from '../../../../src/client/index.ts';
 import { runCli } from '../../../support/cli.ts';
 import { fakeClient, type Stubs } from '../../../support/fakes/fake-client.ts';
 import { fakeIo } from '../../../support/fakes/fake-io.ts';
-import { bytes } from './sessions.ts';
+import { bytes } from '../../../support/cli-sessions.ts';
 
 const refused = new ClientError('rpc', 'etcdserver: too many requests');
 const OWN_KEYS = { key: bytes('/p/'), range_end: bytes('/p0') };

@@ -3,9 +3,9 @@ import { runCli, runOffline } from '../../../support/cli.ts';
 import { stream } from '../../../support/fakes/fake-client.ts';
 import { NodeRoot } from '../../../support/host/node-root.ts';
 import { printedArguments, printedCommands } from '../../../support/printed-commands.ts';
-import { History } from '../../offline/snapshot/history.ts';
+import { History } from '../../../support/offline/history.ts';
 import { WatchedStore } from '../../operations/rollback/store.ts';
-import { databaseOf, withDigest } from './offline/scratch.ts';
+import { databaseOf, withDigest } from '../../../support/offline/scratch.ts';
 
 const NAMESPACE = '/registry/namespaces/shop';
 const MAP = '/registry/configmaps/shop/settings';

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { issueAuthority } from '../../../../src/server/pki/index.ts';
 import { runCli } from '../../../support/cli.ts';
 import { manifest } from '../../../support/host/node-layouts.ts';
-import { node } from '../connection/local/node.ts';
+import { node } from '../../../support/host/local-node.ts';
 
 const ROTATED = '/var/lib/kubelet/pki/kubelet-client-current.pem';
 const inDays = (days: number): Date => new Date(Date.now() + days * 24 * 3600_000);

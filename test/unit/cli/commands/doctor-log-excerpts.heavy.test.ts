@@ -4,7 +4,7 @@ import { ClientError } from '../../../../src/client/index.ts';
 import { runCli } from '../../../support/cli.ts';
 import { RECORDED_RELEASES, recordedLog } from '../../../support/etcd-logs/recorded.ts';
 import { eachLine, goodStart, onlyMember, rulesOf, zap } from '../../host/etcd-log/read.ts';
-import { node } from '../connection/local/node.ts';
+import { node } from '../../../support/host/local-node.ts';
 
 const doctor = (stdin: string) => runCli(['doctor', '--log', '-'], undefined, { stdin });
 const outputOf = async (stdin: string): Promise<string> => (await doctor(stdin)).out;

@@ -10,7 +10,7 @@ import { readUnit, runsOfUnit } from '../../../../src/host/machine/supervisors/s
 import { readPod } from '../../../../src/cli/connection/kubectl/pod.ts';
 import { withText } from '../../../support/advice.ts';
 import { NodeRoot } from '../../../support/host/node-root.ts';
-import { edit, MANIFEST } from '../connection/local/node.ts';
+import { edit, MANIFEST } from '../../../support/host/local-node.ts';
 import {
   CONTAINER,
   etcdLine,

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { ClientError } from '../../../../src/client/index.ts';
 import { runCli } from '../../../support/cli.ts';
 import { NodeRoot } from '../../../support/host/node-root.ts';
-import { MANIFEST, node } from '../connection/local/node.ts';
+import { MANIFEST, node } from '../../../support/host/local-node.ts';
 
 const STOPPED = '/etc/kubernetes/manifests.stopped/etcd.yaml';
 

@@ -7,8 +7,8 @@ import type { UsageRow } from '../../../../src/operations/usage/index.ts';
 import type { Init, RangeRequest } from '../../../../src/protocol/wire/index.ts';
 import { runCli } from '../../../support/cli.ts';
 import { type FakeClient, fakeClient, stream } from '../../../support/fakes/fake-client.ts';
-import { History } from '../../offline/snapshot/history.ts';
-import { databaseOf, withDigest } from './offline/scratch.ts';
+import { History } from '../../../support/offline/history.ts';
+import { databaseOf, withDigest } from '../../../support/offline/scratch.ts';
 
 const header = { revision: 5n, member_id: 1n };
 const status = { header, leader: 1n };

@@ -4,7 +4,7 @@ import { runCli } from '../../../support/cli.ts';
 import { fakeClient, stream, type Stubs } from '../../../support/fakes/fake-client.ts';
 import { fakeIo } from '../../../support/fakes/fake-io.ts';
 import { until } from '../../../support/until.ts';
-import { bytes, firstOf, LEASE, leaseStubs, nothingUntil, written } from './sessions.ts';
+import { bytes, firstOf, LEASE, leaseStubs, nothingUntil, written } from '../../../support/cli-sessions.ts';
 
 const key = bytes('el/1669a2036add6cf8');
 const header = { revision: 160n };

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { openClient } from '../../../../src/client/index.ts';
 import { runPatiently } from '../../../support/cli.ts';
 import { fakeIo, type FakeIoOptions } from '../../../support/fakes/fake-io.ts';
-import { setUp } from '../../library/support.ts';
+import { setUp } from '../../../support/library.ts';
 
 describe('a waiter whose lease is revoked', () => {
   it.each(['lock', 'elect'])("%s exits with 1, as Go's does", async (name) => {

@@ -6,7 +6,7 @@ import { runCli } from '../../../support/cli.ts';
 import { fakeClient, stream, type Stubs } from '../../../support/fakes/fake-client.ts';
 import { fakeIo } from '../../../support/fakes/fake-io.ts';
 import { until } from '../../../support/until.ts';
-import { bytes, firstOf, LEASE, leaseStubs, written } from './sessions.ts';
+import { bytes, firstOf, LEASE, leaseStubs, written } from '../../../support/cli-sessions.ts';
 
 const key = bytes('jobs/1669a2036add6cf8');
 const header = { revision: 130n };

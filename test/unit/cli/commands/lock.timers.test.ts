@@ -4,7 +4,7 @@ import { type CallBounds, ClientError, pause } from '../../../../src/client/inde
 import { StatusCode } from '../../../../src/protocol/grpc/index.ts';
 import { runCli } from '../../../support/cli.ts';
 import { fakeClient, stream, type Stubs } from '../../../support/fakes/fake-client.ts';
-import { bytes, LEASE, leaseStubs, nothingUntil } from './sessions.ts';
+import { bytes, LEASE, leaseStubs, nothingUntil } from '../../../support/cli-sessions.ts';
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });

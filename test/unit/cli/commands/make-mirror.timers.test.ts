@@ -4,7 +4,7 @@ import { runCli } from '../../../support/cli.ts';
 import { fakeClient, type Stubs } from '../../../support/fakes/fake-client.ts';
 import { fakeIo } from '../../../support/fakes/fake-io.ts';
 import { broken, destination, header, mirror, pair, putEvent, source, text, type WatchItem } from './mirrors.ts';
-import { bytes, firstOf } from './sessions.ts';
+import { bytes, firstOf } from '../../../support/cli-sessions.ts';
 
 describe('the base copy', () => {
   it('make-mirror copies all keys at one revision, then watches from the next revision', async () => {

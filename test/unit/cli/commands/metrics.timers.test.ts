@@ -7,7 +7,7 @@ import { type Client, ClientError } from '../../../../src/client/index.ts';
 import { type CliRun, runCli, runOffline } from '../../../support/cli.ts';
 import { fakeClient } from '../../../support/fakes/fake-client.ts';
 import { ago, named, useBackupChecks } from './offline/backup-checks.ts';
-import { databaseOf, someHistory, withDigest } from './offline/scratch.ts';
+import { databaseOf, someHistory, withDigest } from '../../../support/offline/scratch.ts';
 
 const { scratch, folderOf } = useBackupChecks();
 const snapshot = withDigest(databaseOf(someHistory()));

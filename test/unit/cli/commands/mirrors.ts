@@ -4,7 +4,7 @@ import type { Event, Init, KeyValue } from '../../../../src/protocol/wire/index.
 import { type CliRun, runCli } from '../../../support/cli.ts';
 import { type FakeClient, fakeClient, stream, type Stubs } from '../../../support/fakes/fake-client.ts';
 import type { FakeIoOptions } from '../../../support/fakes/fake-io.ts';
-import { bytes } from './sessions.ts';
+import { bytes } from '../../../support/cli-sessions.ts';
 
 export interface WatchItem {
   readonly events: readonly Event[];

@@ -4,7 +4,7 @@ import { nodeRecords } from '../../../../src/host/machine/examine/records.ts';
 import type { SystemTools } from '../../../../src/host/machine/logs/system-tools.ts';
 import { findLocalMember } from '../../../../src/host/machine/member/local-member.ts';
 import { NodeRoot } from '../../../support/host/node-root.ts';
-import { edit, type Layout, MANIFEST, node } from '../connection/local/node.ts';
+import { edit, type Layout, MANIFEST, node } from '../../../support/host/local-node.ts';
 
 export const START_MS = Date.UTC(2026, 0, 1);
 export const UID = 'a'.repeat(32);

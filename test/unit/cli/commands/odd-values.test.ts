@@ -7,7 +7,7 @@ import { runCli, runOffline } from '../../../support/cli.ts';
 import { KeyStore } from '../../../support/fakes/key-store.ts';
 import { printedArguments, printedCommands } from '../../../support/printed-commands.ts';
 import { goodStart } from '../../host/etcd-log/read.ts';
-import { databaseOf, someHistory, useScratch } from './offline/scratch.ts';
+import { databaseOf, someHistory, useScratch } from '../../../support/offline/scratch.ts';
 
 const scratch = useScratch();
 const nested = (depth: number, inner: string): string => `${'['.repeat(depth)}${inner}${']'.repeat(depth)}`;

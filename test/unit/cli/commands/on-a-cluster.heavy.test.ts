@@ -7,7 +7,7 @@ import type { ClusterOptions } from '../../../../src/embed/index.ts';
 import { runCli } from '../../../support/cli.ts';
 import type { FakeIoOptions } from '../../../support/fakes/fake-io.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
-import { setUp } from '../../library/support.ts';
+import { setUp } from '../../../support/library.ts';
 
 const data = { 'app/a': '1', 'app/b': '2' };
 

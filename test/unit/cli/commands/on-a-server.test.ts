@@ -7,7 +7,7 @@ import type { ClusterOptions } from '../../../../src/embed/index.ts';
 import { runOffline, runPatiently } from '../../../support/cli.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { wordsOf } from '../../../support/words.ts';
-import { setUp } from '../../library/support.ts';
+import { setUp } from '../../../support/library.ts';
 
 const AS_3_3 = { ETCDCTL_REPLACES: '3.3', ETCDCTL_API: '3' };
 

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { openClient } from '../../../../src/client/index.ts';
 import { runCli } from '../../../support/cli.ts';
 import { Home } from '../../../support/home.ts';
-import { setUp } from '../../library/support.ts';
+import { setUp } from '../../../support/library.ts';
 
 it.each([
   'del a --prefix --yes --endpoints=URL',

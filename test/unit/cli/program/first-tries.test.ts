@@ -7,7 +7,7 @@ import { runCli, runOffline, runPatiently } from '../../../support/cli.ts';
 import { fakeClient } from '../../../support/fakes/fake-client.ts';
 import type { FakeIoOptions } from '../../../support/fakes/fake-io.ts';
 import { printedArguments, printedCommands } from '../../../support/printed-commands.ts';
-import { databaseOf, someHistory, useScratch, withDigest } from '../commands/offline/scratch.ts';
+import { databaseOf, someHistory, useScratch, withDigest } from '../../../support/offline/scratch.ts';
 
 let cluster: Cluster;
 beforeAll(async () => void (cluster = await startCluster()));

@@ -5,7 +5,7 @@ import { runOffline, runPatiently } from '../../../support/cli.ts';
 import type { FakeIoOptions } from '../../../support/fakes/fake-io.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { wordsOf } from '../../../support/words.ts';
-import { setUp } from '../../library/support.ts';
+import { setUp } from '../../../support/library.ts';
 
 const SILENCE = { code: 0, out: '', err: '' };
 

@@ -7,8 +7,8 @@ import { readTls } from '../../../../src/client/tls/tls.ts';
 import { type Authority, issueAuthority } from '../../../support/pki.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { startEchoServer } from '../../protocol/grpc/echo-server.ts';
-import { channelTo } from '../../protocol/grpc/harness.ts';
-import { echo, rejection } from '../../protocol/grpc/methods.ts';
+import { channelTo } from '../../../support/grpc/harness.ts';
+import { echo, rejection } from '../../../support/grpc/methods.ts';
 
 const directory = temporaryFolder('renewal-');
 let files: TlsFiles;

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { bitnami } from '../../../support/host/bitnami-container.ts';
 import { runOffline } from '../../../support/cli.ts';
 import { type Changes, DockerHost, STOPPED } from '../../../support/host/docker-host.ts';
-import { databaseOf, someHistory, withDigest } from '../../cli/commands/offline/scratch.ts';
+import { databaseOf, someHistory, withDigest } from '../../../support/offline/scratch.ts';
 
 const MOUNTS = { '/bitnami/etcd': '/srv/usual', '/store': '/srv/store' };
 const inVain = bitnami(['ETCD_NAME=m', 'ETCD_DATA_DIR=/store/data'], MOUNTS);

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { findInstallation, findLocalMember, supervisionOf } from '../../../../src/host/machine/index.ts';
 import { withText } from '../../../support/advice.ts';
 import { nodeLayouts } from '../../../support/host/node-layouts.ts';
-import { connect, ports } from '../../cli/connection/local/node.ts';
+import { connect, ports } from '../../../support/host/local-node.ts';
 import { type Changes, DockerHost, type Name, STOPPED } from '../../../support/host/docker-host.ts';
 import { needs } from '../../../support/skipped.ts';
 

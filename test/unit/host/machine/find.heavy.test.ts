@@ -15,7 +15,7 @@ import {
   nodeLayouts,
 } from '../../../support/host/node-layouts.ts';
 import { NodeRoot } from '../../../support/host/node-root.ts';
-import { connect, edit, MANIFEST, node, PKI, ports } from '../../cli/connection/local/node.ts';
+import { connect, edit, MANIFEST, node, PKI, ports } from '../../../support/host/local-node.ts';
 
 describe('several members', () => {
   it('--local refuses a node with several members, and each suggested --local-member selects one of them', async () => {

@@ -10,7 +10,7 @@ import { findLocalMember } from '../../../../src/host/machine/index.ts';
 import { datedLimit, memoryKillsIn } from '../../../../src/host/machine/logs/memory-kills.ts';
 import type { SystemTools } from '../../../../src/host/machine/logs/system-tools.ts';
 import type { NodeRoot } from '../../../support/host/node-root.ts';
-import { node } from '../../cli/connection/local/node.ts';
+import { node } from '../../../support/host/local-node.ts';
 import { DockerHost } from '../../../support/host/docker-host.ts';
 
 type Entry = Readonly<Record<string, string>>;

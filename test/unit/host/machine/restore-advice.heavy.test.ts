@@ -9,8 +9,8 @@ import { findLocalMember } from '../../../../src/host/machine/member/local-membe
 import { fixText } from '../../../support/advice.ts';
 import { runOffline } from '../../../support/cli.ts';
 import { NodeRoot } from '../../../support/host/node-root.ts';
-import { databaseOf, someHistory, withDigest } from '../../cli/commands/offline/scratch.ts';
-import { node } from '../../cli/connection/local/node.ts';
+import { databaseOf, someHistory, withDigest } from '../../../support/offline/scratch.ts';
+import { node } from '../../../support/host/local-node.ts';
 
 describe("a distribution's own restore command", () => {
   it.each([

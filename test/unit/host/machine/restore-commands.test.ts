@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { findInstallation, supervisionOf } from '../../../../src/host/machine/index.ts';
 import { textOf } from '../../../support/advice.ts';
-import { MANIFEST, node } from '../../cli/connection/local/node.ts';
+import { MANIFEST, node } from '../../../support/host/local-node.ts';
 
 it("the steps of a restore move a second manifest of etcd out of the kubelet's folder, and do not move it back", async () => {
   const root = await node('kubeadm');

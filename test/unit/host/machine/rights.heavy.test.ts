@@ -7,7 +7,7 @@ import { upgradeRequest } from '../../../../src/cli/command-parts/upgrade/facts.
 import { findLocalMember } from '../../../../src/host/machine/member/local-member.ts';
 import { asArgs, nodeLayouts } from '../../../support/host/node-layouts.ts';
 import { NodeRoot } from '../../../support/host/node-root.ts';
-import { connect, PKI, ports } from '../../cli/connection/local/node.ts';
+import { connect, PKI, ports } from '../../../support/host/local-node.ts';
 import { needs } from '../../../support/skipped.ts';
 
 const USER = 64321;

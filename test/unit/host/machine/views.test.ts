@@ -8,7 +8,7 @@ import { assessUpgrade } from '../../../../src/ecosystem/upgrade/index.ts';
 import { textOf } from '../../../support/advice.ts';
 import { asArgs, DEBIAN_UNIT, manifest, nodeLayouts } from '../../../support/host/node-layouts.ts';
 import { NodeRoot } from '../../../support/host/node-root.ts';
-import { connect, edit, MANIFEST, node, ports } from '../../cli/connection/local/node.ts';
+import { connect, edit, MANIFEST, node, ports } from '../../../support/host/local-node.ts';
 
 const UNIT = '/etc/systemd/system/etcd.service';
 const PACKAGED_UNIT = '/usr/lib/systemd/system/etcd.service';

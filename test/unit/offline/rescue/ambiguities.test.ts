@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { updateFile } from '../../../../src/storage/bbolt/index.ts';
 import { encodeUint64 } from '../../../../src/base/index.ts';
 import { AlarmRequest_AlarmAction, AlarmType, Compare_CompareTarget } from '../../../../src/protocol/wire/index.ts';
-import { DB, ENABLE_AUTH, Log, put, type Request, run } from './fixture.ts';
+import { DB, ENABLE_AUTH, Log, put, type Request, run } from '../../../support/offline/rescue-fixture.ts';
 import { update } from './partial-log.ts';
 
 const key = Buffer.from('a');

@@ -13,7 +13,7 @@ import { membershipJson } from '../../../../src/server/member/membership/store-j
 import { emptyRoster } from '../../../../src/server/member/membership/stored-members.ts';
 import { readLog, writeSnapFile } from '../../../../src/storage/wal/index.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
-import { Log, put, WAL } from './fixture.ts';
+import { Log, put, WAL } from '../../../support/offline/rescue-fixture.ts';
 
 const START = { index: 3n, term: 2n };
 

@@ -4,8 +4,8 @@ import { basename, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { runOffline } from '../../../support/cli.ts';
 import { printedCommands } from '../../../support/printed-commands.ts';
-import { useScratch } from '../../cli/commands/offline/scratch.ts';
-import { Log, put, WAL } from './fixture.ts';
+import { useScratch } from '../../../support/offline/scratch.ts';
+import { Log, put, WAL } from '../../../support/offline/rescue-fixture.ts';
 
 const scratch = useScratch();
 const etcdutl = (...args: string[]) => runOffline('etcdutl', args);

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { restore } from '../../../../src/offline/snapshot/index.ts';
 import { Compare_CompareTarget } from '../../../../src/protocol/wire/index.ts';
 import type { MemoryFiles } from '../../../support/fakes/memory-files.ts';
-import { DB, Log, put, type Request, run } from './fixture.ts';
+import { DB, Log, put, type Request, run } from '../../../support/offline/rescue-fixture.ts';
 
 const key = Buffer.from('a');
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { inspectDataDirs } from '../../../../src/offline/rescue/index.ts';
 import { Compare_CompareTarget } from '../../../../src/protocol/wire/index.ts';
-import { corrupt, DB, dependenciesOf, Log, put, type Request } from './fixture.ts';
+import { corrupt, DB, dependenciesOf, Log, put, type Request } from '../../../support/offline/rescue-fixture.ts';
 
 /** A write as Kubernetes sends it, which succeeds only if the key has this revision. */
 const write = (key: string, revision: number, value: string): Request => ({

@@ -21,7 +21,7 @@ import { runOffline } from '../../../support/cli.ts';
 import { printedArguments, printedCommands } from '../../../support/printed-commands.ts';
 import { shellQuote } from '../../../support/processes/run.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
-import { ENABLE_AUTH, Log, put, WAL } from './fixture.ts';
+import { ENABLE_AUTH, Log, put, WAL } from '../../../support/offline/rescue-fixture.ts';
 
 const root = temporaryFolder('rescue-');
 

@@ -19,7 +19,7 @@ import { runOffline } from '../../../support/cli.ts';
 import { printedArguments, printedCommands } from '../../../support/printed-commands.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { wordsOf } from '../../../support/words.ts';
-import { Log, WAL } from './fixture.ts';
+import { Log, WAL } from '../../../support/offline/rescue-fixture.ts';
 import { needs } from '../../../support/skipped.ts';
 import { LOCKS } from '../../../support/system.ts';
 import { alarm, fullLog } from './full-log.ts';

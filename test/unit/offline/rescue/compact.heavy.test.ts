@@ -8,7 +8,16 @@ import { EMPTY_SNAPSHOT, readLog } from '../../../../src/storage/wal/index.ts';
 import { textOf } from '../../../support/advice.ts';
 import type { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { Random } from '../../../support/random.ts';
-import { corrupt, DB, dependenciesOf, ENABLE_AUTH, Log, put, run, WAL } from './fixture.ts';
+import {
+  corrupt,
+  DB,
+  dependenciesOf,
+  ENABLE_AUTH,
+  Log,
+  put,
+  run,
+  WAL,
+} from '../../../support/offline/rescue-fixture.ts';
 import { alarm, del, fullLog } from './full-log.ts';
 
 /** @param more adds entries that the database lacks */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { inspectDataDirs } from '../../../../src/offline/rescue/index.ts';
-import { DB, dependenciesOf, Log, put, run, WAL } from './fixture.ts';
+import { DB, dependenciesOf, Log, put, run, WAL } from '../../../support/offline/rescue-fixture.ts';
 
 /** A member whose database has the key `a`. `append` writes more records, and the first of them is shortened. */
 async function outcome(release: string, append: (log: Log) => Log) {

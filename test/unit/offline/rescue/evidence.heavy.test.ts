@@ -4,7 +4,16 @@ import { inspectDataDirs } from '../../../../src/offline/rescue/index.ts';
 import { Compare_CompareTarget } from '../../../../src/protocol/wire/index.ts';
 import type { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { Random } from '../../../support/random.ts';
-import { corrupt, DB, dependenciesOf, ENABLE_AUTH, put, type Request, run, WAL } from './fixture.ts';
+import {
+  corrupt,
+  DB,
+  dependenciesOf,
+  ENABLE_AUTH,
+  put,
+  type Request,
+  run,
+  WAL,
+} from '../../../support/offline/rescue-fixture.ts';
 import { randomRequests } from './random-requests.ts';
 import { compact, ifAt, keysOf, leased, member, NOTHING, outcome, remove, TICK, update } from './partial-log.ts';
 

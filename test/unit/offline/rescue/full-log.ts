@@ -1,5 +1,5 @@
 import { AlarmRequest_AlarmAction, AlarmType } from '../../../../src/protocol/wire/index.ts';
-import { Log, put, type Request } from './fixture.ts';
+import { Log, put, type Request } from '../../../support/offline/rescue-fixture.ts';
 
 export const alarm = (type: AlarmType, memberID = 1n): Request => ({
   alarm: { action: AlarmRequest_AlarmAction.ACTIVATE, memberID, alarm: type },

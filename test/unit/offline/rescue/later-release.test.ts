@@ -9,9 +9,9 @@ import { writeSnapFile } from '../../../../src/storage/wal/index.ts';
 import { utf8 } from '../../../support/bytes.ts';
 import { runOffline } from '../../../support/cli.ts';
 import type { MemoryFiles } from '../../../support/fakes/memory-files.ts';
-import { MEMBER, someHistory, useScratch, withDigest } from '../../cli/commands/offline/scratch.ts';
+import { MEMBER, someHistory, useScratch, withDigest } from '../../../support/offline/scratch.ts';
 import { BackupBench } from '../../operations/backup/bench.ts';
-import { DB, dependenciesOf, Log, put, run, WAL } from './fixture.ts';
+import { DB, dependenciesOf, Log, put, run, WAL } from '../../../support/offline/rescue-fixture.ts';
 
 const LATER = '3.99';
 const NEW_FIELD = Buffer.from([0xf8, 0x01, 0x01]);

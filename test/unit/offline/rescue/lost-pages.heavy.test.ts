@@ -7,7 +7,7 @@ import { readSnapshot } from '../../../integration/offline/rescue/salvaged.ts';
 import { byDepth, seeds } from '../../../support/depth.ts';
 import type { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { Random } from '../../../support/random.ts';
-import { DB, ENABLE_AUTH, Log, put, type Request, run } from './fixture.ts';
+import { DB, ENABLE_AUTH, Log, put, type Request, run } from '../../../support/offline/rescue-fixture.ts';
 import { randomRequests } from './random-requests.ts';
 
 const PAGE = 4096;

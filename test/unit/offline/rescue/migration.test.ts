@@ -4,8 +4,8 @@ import { encodeUint64 } from '../../../../src/base/index.ts';
 import { Compare_CompareTarget } from '../../../../src/protocol/wire/index.ts';
 import { BUCKETS, META } from '../../../../src/storage/schema/index.ts';
 import type { MemoryFiles } from '../../../support/fakes/memory-files.ts';
-import { encodeKeyValue, History, type KeyValueFields } from '../snapshot/history.ts';
-import { DB, Log, put, type Request, run, WAL } from './fixture.ts';
+import { encodeKeyValue, History, type KeyValueFields } from '../../../support/offline/history.ts';
+import { DB, Log, put, type Request, run, WAL } from '../../../support/offline/rescue-fixture.ts';
 
 /** A record of the key `/REVISION`, which that revision creates. */
 const at = (main: bigint, fields: KeyValueFields & { sub?: bigint; tombstone?: boolean } = {}) => {

@@ -4,7 +4,7 @@ import { inspectDataDirs } from '../../../../src/offline/rescue/index.ts';
 import { liveKeys } from '../../../../src/offline/snapshot/index.ts';
 import { Compare_CompareTarget } from '../../../../src/protocol/wire/index.ts';
 import type { MemoryFiles } from '../../../support/fakes/memory-files.ts';
-import { DB, dependenciesOf, Log, put, type Request, run } from './fixture.ts';
+import { DB, dependenciesOf, Log, put, type Request, run } from '../../../support/offline/rescue-fixture.ts';
 
 /** A write as Kubernetes sends it, which succeeds only if the key has this revision. */
 export const ifAt = (key: string, revision: number, success: object): Request => ({

@@ -1,6 +1,6 @@
 import { Compare_CompareTarget } from '../../../../src/protocol/wire/index.ts';
 import type { Random } from '../../../support/random.ts';
-import type { Request } from './fixture.ts';
+import type { Request } from '../../../support/offline/rescue-fixture.ts';
 
 /** Uses few keys, values and leases, so that requests often fail or repeat an earlier write. */
 export function randomRequests(random: Random, count: number, values: number): Request[] {

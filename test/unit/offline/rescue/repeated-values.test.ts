@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { DB, Log, put, type Request, run } from './fixture.ts';
+import { DB, Log, put, type Request, run } from '../../../support/offline/rescue-fixture.ts';
 
 const NOTHING: Request = { range: {} };
 const ON = put('switch', 'on');

@@ -13,7 +13,7 @@ import {
 } from '../../../../src/protocol/wire/index.ts';
 import { readDatabase } from '../../../../src/server/backend/image.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
-import { DB, ENABLE_AUTH, Log, put, type Request } from './fixture.ts';
+import { DB, ENABLE_AUTH, Log, put, type Request } from '../../../support/offline/rescue-fixture.ts';
 
 const RESULTS = [Result.EQUAL, Result.NOT_EQUAL, Result.LESS, Result.GREATER];
 const UNKNOWN = undefined;

@@ -5,7 +5,16 @@ import { salvage } from '../../../../src/offline/rescue/index.ts';
 import { Input } from '../../../../src/offline/rescue/input.ts';
 import { textOf } from '../../../support/advice.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
-import { corrupt, DB, dependenciesOf, ENABLE_AUTH, Log, put, run, WAL } from './fixture.ts';
+import {
+  corrupt,
+  DB,
+  dependenciesOf,
+  ENABLE_AUTH,
+  Log,
+  put,
+  run,
+  WAL,
+} from '../../../support/offline/rescue-fixture.ts';
 
 const abc = (): Log => new Log().add(put('a'), put('b'), put('c')).commit();
 const output = (files: MemoryFiles): string => Buffer.from(files.bytes('/out.db')).toString('latin1');

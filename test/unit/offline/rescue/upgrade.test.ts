@@ -8,7 +8,7 @@ import { encodeMemberRecord } from '../../../../src/storage/schema/index.ts';
 import { runCli, runOffline } from '../../../support/cli.ts';
 import { NodeRoot } from '../../../support/host/node-root.ts';
 import { printedArguments, printedCommands } from '../../../support/printed-commands.ts';
-import { DB, Log, put, WAL } from './fixture.ts';
+import { DB, Log, put, WAL } from '../../../support/offline/rescue-fixture.ts';
 
 const version = (ver: string) => ({ Method: 'PUT', Path: '/0/version', Val: ver });
 const logOf35 = (): Log => new Log().addV2(version('3.5.0')).add(put('a'));

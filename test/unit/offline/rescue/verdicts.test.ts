@@ -13,7 +13,16 @@ import { segmentFileName, snapDatabaseName } from '../../../../src/storage/schem
 import { writeSnapFile } from '../../../../src/storage/wal/index.ts';
 import { textOf } from '../../../support/advice.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
-import { corrupt, DB, dependenciesOf, ENABLE_AUTH, Log, put, run, WAL } from './fixture.ts';
+import {
+  corrupt,
+  DB,
+  dependenciesOf,
+  ENABLE_AUTH,
+  Log,
+  put,
+  run,
+  WAL,
+} from '../../../support/offline/rescue-fixture.ts';
 
 const PATHS = dataDirPaths('/data');
 const threeKeys = (options = {}): Log => new Log(options).add(put('a'), put('b'), put('c')).commit();

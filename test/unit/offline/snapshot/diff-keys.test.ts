@@ -4,7 +4,7 @@ import { prefixRange } from '../../../../src/base/index.ts';
 import { openDatabase } from '../../../../src/storage/bbolt/index.ts';
 import { diffKeys } from '../../../../src/offline/snapshot/index.ts';
 import { anyHistory } from './histories.ts';
-import { History } from './history.ts';
+import { History } from '../../../support/offline/history.ts';
 
 const PATH = '/db';
 

@@ -5,7 +5,7 @@ import { hashKv } from '../../../../src/offline/snapshot/read/hash-kv.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { BulkWriter } from '../../../../src/storage/bbolt/index.ts';
 import { anyHistory } from './histories.ts';
-import { History } from './history.ts';
+import { History } from '../../../support/offline/history.ts';
 
 const PATH = '/db';
 

@@ -1,5 +1,5 @@
 import { array, type Arbitrary, boolean, constantFrom, integer, nat, option, record, tuple } from 'fast-check';
-import { History } from './history.ts';
+import { History } from '../../../support/offline/history.ts';
 
 const key = nat({ max: 12 }).map((n) => `key${n}`);
 const value = option(constantFrom('', 'v', 'value '.repeat(20)), { nil: undefined, freq: 3 });

@@ -5,7 +5,7 @@ import { openDatabase } from '../../../../src/storage/bbolt/index.ts';
 import { liveKeys, type LiveKeysOptions } from '../../../../src/offline/snapshot/read/live-keys.ts';
 import { KeyValueReader } from '../../../../src/storage/schema/index.ts';
 import { anyHistory } from './histories.ts';
-import { History } from './history.ts';
+import { History } from '../../../support/offline/history.ts';
 
 const PATH = '/db';
 

@@ -18,7 +18,7 @@ import { nodeFiles } from '../../../../src/base/files/node-files.ts';
 import { FileError, type FileSystem, onRelease } from '../../../../src/base/index.ts';
 import { LockedDatabase, tryLink } from '../../../../src/offline/snapshot/member-files/locked-database.ts';
 import { META_PAGE_BYTES } from '../../../../src/storage/bbolt/index.ts';
-import { databaseOf, someHistory, useScratch } from '../../cli/commands/offline/scratch.ts';
+import { databaseOf, someHistory, useScratch } from '../../../support/offline/scratch.ts';
 import { printedAs } from '../../../support/advice.ts';
 
 const scratch = useScratch();

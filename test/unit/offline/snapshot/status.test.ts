@@ -6,9 +6,9 @@ import { KeyTable } from '../../../../src/offline/snapshot/read/key-table.ts';
 import { countLiveKeys } from '../../../../src/offline/snapshot/read/live-keys-count.ts';
 import { snapshotStatus } from '../../../../src/offline/snapshot/read/status.ts';
 import { anyHistory } from './histories.ts';
-import { encodeKeyValue, History, revisionBytes } from './history.ts';
+import { encodeKeyValue, History, revisionBytes } from '../../../support/offline/history.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
-import { DamagedFile } from '../../storage/bbolt/damage.ts';
+import { DamagedFile } from '../../../support/bbolt/damage.ts';
 
 const PATH = '/db';
 

@@ -3,9 +3,16 @@ import { assert, property, nat } from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { verifySnapshot } from '../../../../src/offline/snapshot/verify/verify.ts';
 import type { MemoryFiles } from '../../../support/fakes/memory-files.ts';
-import { DamagedFile } from '../../storage/bbolt/damage.ts';
+import { DamagedFile } from '../../../support/bbolt/damage.ts';
 import { anyHistory } from './histories.ts';
-import { encodeKeyValue, History, lengthField, numberField, revisionBytes, type StoredRecord } from './history.ts';
+import {
+  encodeKeyValue,
+  History,
+  lengthField,
+  numberField,
+  revisionBytes,
+  type StoredRecord,
+} from '../../../support/offline/history.ts';
 
 const PATH = '/db';
 type Buckets = Record<string, Record<string, Uint8Array>>;

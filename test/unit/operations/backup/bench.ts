@@ -4,7 +4,7 @@ import { type BackupOptions, saveBackup } from '../../../../src/operations/backu
 import { type FakeClient, fakeClient, stream } from '../../../support/fakes/fake-client.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { MadeUpMachine } from '../../../support/fakes/temporary-space.ts';
-import { History, lengthField } from '../../offline/snapshot/history.ts';
+import { History, lengthField } from '../../../support/offline/history.ts';
 import { uint64, withDigest } from '../../offline/snapshot/sample-snapshot.ts';
 
 /** A snapshot after changes such as `a=1 b=2 -a compact`. `a=1=7` has lease 7. */

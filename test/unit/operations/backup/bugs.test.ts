@@ -8,7 +8,7 @@ import { listBackups } from '../../../../src/operations/backup/index.ts';
 import { LeaseRecord } from '../../../../src/protocol/wire/disk.ts';
 import { Checker } from '../../../../src/storage/bbolt/index.ts';
 import { runOffline } from '../../../support/cli.ts';
-import { useScratch } from '../../cli/commands/offline/scratch.ts';
+import { useScratch } from '../../../support/offline/scratch.ts';
 import { BackupBench, snapshotAfter } from './bench.ts';
 
 const scratch = useScratch();

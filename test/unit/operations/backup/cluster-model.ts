@@ -1,8 +1,8 @@
 /** A model of a cluster that produces snapshots and database files for the backup tests. */
 import { decodeMeta, encodeMeta } from '../../../../src/storage/bbolt/meta.ts';
 import { encodeUint64 } from '../../../../src/base/index.ts';
-import { withDigest } from '../../cli/commands/offline/scratch.ts';
-import { History } from '../../offline/snapshot/history.ts';
+import { withDigest } from '../../../support/offline/scratch.ts';
+import { History } from '../../../support/offline/history.ts';
 
 const PAGE_BYTES = 1024;
 

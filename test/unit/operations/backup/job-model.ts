@@ -6,7 +6,7 @@ import { gzipSync } from 'node:zlib';
 import { afterEach, vi } from 'vitest';
 import { nodeFiles } from '../../../../src/base/files/node-files.ts';
 import { type BackupCheck, checkBackups } from '../../../../src/operations/backup/check/index.ts';
-import { useScratch } from '../../cli/commands/offline/scratch.ts';
+import { useScratch } from '../../../support/offline/scratch.ts';
 import { ClusterModel } from './cluster-model.ts';
 
 export const MINUTE = 60_000;

@@ -6,7 +6,7 @@ import { nodeFiles } from '../../../../src/base/files/node-files.ts';
 import { PartFile } from '../../../../src/operations/backup/part-file.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
-import { useScratch } from '../../cli/commands/offline/scratch.ts';
+import { useScratch } from '../../../support/offline/scratch.ts';
 
 const scratch = useScratch();
 

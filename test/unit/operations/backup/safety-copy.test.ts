@@ -5,7 +5,7 @@ import { type Database, withDatabase } from '../../../../src/offline/snapshot/in
 import { requireSameHistory, savedKeys } from '../../../../src/operations/backup/safety-copy.ts';
 import { fakeClient } from '../../../support/fakes/fake-client.ts';
 import { bytes, KeyStore, refusalOf } from '../../../support/fakes/key-store.ts';
-import { History } from '../../offline/snapshot/history.ts';
+import { History } from '../../../support/offline/history.ts';
 import { uint64 } from '../../offline/snapshot/sample-snapshot.ts';
 
 type Keys = Record<string, string>;

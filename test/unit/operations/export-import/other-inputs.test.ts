@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { warningsIn } from '../../../support/advice.ts';
 import { KeyStore, refusalOf } from '../../../support/fakes/key-store.ts';
-import { databaseOf, someHistory } from '../../cli/commands/offline/scratch.ts';
+import { databaseOf, someHistory } from '../../../support/offline/scratch.ts';
 import { importInto } from './importing.ts';
 
 const base64 = (text: string): string => Buffer.from(text, 'latin1').toString('base64');

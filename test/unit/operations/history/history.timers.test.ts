@@ -11,7 +11,7 @@ import {
 } from '../../../../src/operations/history/index.ts';
 import { openDatabase } from '../../../../src/offline/snapshot/index.ts';
 import { stream } from '../../../support/fakes/fake-client.ts';
-import { History } from '../../offline/snapshot/history.ts';
+import { History } from '../../../support/offline/history.ts';
 import { ALL, FakeStore, text } from './fake-store.ts';
 import { printedAs } from '../../../support/advice.ts';
 

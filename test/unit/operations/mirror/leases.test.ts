@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { openClient } from '../../../../src/client/index.ts';
 import { runPatiently } from '../../../support/cli.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
-import { setUp } from '../../library/support.ts';
+import { setUp } from '../../../support/library.ts';
 
 async function start() {
   const [source, destination] = await Promise.all([setUp(), setUp()]);

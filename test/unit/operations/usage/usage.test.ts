@@ -13,8 +13,8 @@ import { TemporarySpace } from '../../../../src/base/files/temporary-space.ts';
 import { TemporarySnapshots } from '../../../../src/operations/history/index.ts';
 import { fakeClient, stream } from '../../../support/fakes/fake-client.ts';
 import { bytes, denied, KeyStore, refusalOf, text } from '../../../support/fakes/key-store.ts';
-import { databaseOf, withDigest } from '../../cli/commands/offline/scratch.ts';
-import { History } from '../../offline/snapshot/history.ts';
+import { databaseOf, withDigest } from '../../../support/offline/scratch.ts';
+import { History } from '../../../support/offline/history.ts';
 
 const all: UsageOptions = { prefix: bytes(''), by: 'prefix', depth: 1, delimiter: bytes('/') };
 const shown = ({ rows, total }: Usage): string =>

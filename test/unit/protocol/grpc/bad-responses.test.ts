@@ -1,9 +1,9 @@
 import { constants } from 'node:http2';
 import { describe, expect, it } from 'vitest';
 import { StatusCode } from '../../../../src/protocol/grpc/index.ts';
-import { answer, type Behaviour, frame, grpcHeaders } from './bad-server.ts';
-import { against, outcomes } from './harness.ts';
-import { drain, echo, rejection } from './methods.ts';
+import { answer, type Behaviour, frame, grpcHeaders } from '../../../support/grpc/bad-server.ts';
+import { against, outcomes } from '../../../support/grpc/harness.ts';
+import { drain, echo, rejection } from '../../../support/grpc/methods.ts';
 
 function decodeGood(bytes: Uint8Array): string {
   const text = Buffer.from(bytes).toString();

@@ -2,7 +2,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from
 import { Deadline } from '../../../../src/base/index.ts';
 import { Channel, GrpcError, StatusCode } from '../../../../src/protocol/grpc/index.ts';
 import { type EchoServer, startEchoServer } from './echo-server.ts';
-import { drain, echo, rejection } from './methods.ts';
+import { drain, echo, rejection } from '../../../support/grpc/methods.ts';
 
 const broken = (): never => {
   throw new TypeError('no such field');

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { Deadline } from '../../../../src/base/index.ts';
 import { StatusCode, TransportFailure } from '../../../../src/protocol/grpc/index.ts';
 import { lastingPorts } from '../../../support/servers/ports.ts';
-import { emptySettings, serveTcp } from './bad-server.ts';
-import { against, channelTo, toServer } from './harness.ts';
-import { drain, echo, rejection } from './methods.ts';
+import { emptySettings, serveTcp } from '../../../support/grpc/bad-server.ts';
+import { against, channelTo, toServer } from '../../../support/grpc/harness.ts';
+import { drain, echo, rejection } from '../../../support/grpc/methods.ts';
 
 describe('a server that cannot be reached', () => {
   it('a call fails if the server refuses the connection', async () => {

@@ -8,7 +8,7 @@ import {
   ServerCredentials,
   type ServerOptions,
 } from '@grpc/grpc-js';
-import { echo } from './methods.ts';
+import { echo } from '../../../support/grpc/methods.ts';
 
 export interface EchoServer {
   readonly port: number;

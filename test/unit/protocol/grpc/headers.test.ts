@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { Deadline } from '../../../../src/base/index.ts';
 import { StatusCode } from '../../../../src/protocol/grpc/index.ts';
-import { answer, grpcHeaders } from './bad-server.ts';
-import { against } from './harness.ts';
-import { echo, rejection } from './methods.ts';
+import { answer, grpcHeaders } from '../../../support/grpc/bad-server.ts';
+import { against } from '../../../support/grpc/harness.ts';
+import { echo, rejection } from '../../../support/grpc/methods.ts';
 
 describe('headers', () => {
   it('a request has the headers that gRPC requires', async () => {

@@ -1,9 +1,9 @@
 import { constants } from 'node:http2';
 import { describe, expect, it } from 'vitest';
 import { StatusCode } from '../../../../src/protocol/grpc/index.ts';
-import { emptySettings, serveHttp2, serveTcp } from './bad-server.ts';
-import { answerFine, toServer } from './harness.ts';
-import { echo, rejection } from './methods.ts';
+import { emptySettings, serveHttp2, serveTcp } from '../../../support/grpc/bad-server.ts';
+import { answerFine, toServer } from '../../../support/grpc/harness.ts';
+import { echo, rejection } from '../../../support/grpc/methods.ts';
 
 describe('keep-alive', () => {
   it('keepalive detects that a server with open calls no longer answers', async () => {

@@ -1,9 +1,9 @@
 import { constants } from 'node:http2';
 import { describe, expect, it } from 'vitest';
 import { StatusCode } from '../../../../src/protocol/grpc/index.ts';
-import { answer, type Behaviour, frame, grpcHeaders, serveHttp2 } from './bad-server.ts';
-import { against, answerFine, toServer } from './harness.ts';
-import { drain, echo, rejection } from './methods.ts';
+import { answer, type Behaviour, frame, grpcHeaders, serveHttp2 } from '../../../support/grpc/bad-server.ts';
+import { against, answerFine, toServer } from '../../../support/grpc/harness.ts';
+import { drain, echo, rejection } from '../../../support/grpc/methods.ts';
 
 const isPing = (headers: Parameters<Behaviour>[1]): boolean => headers[':path'] === echo.unary.path;
 

@@ -5,7 +5,7 @@ import { buildSync } from 'esbuild';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { lastingPorts } from '../../../support/servers/ports.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
-import { type BadServer, serveTcp } from './bad-server.ts';
+import { type BadServer, serveTcp } from '../../../support/grpc/bad-server.ts';
 import { type EchoServer, startEchoServer } from './echo-server.ts';
 
 const directory = temporaryFolder('grpc-');

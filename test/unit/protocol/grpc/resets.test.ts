@@ -2,9 +2,9 @@ import { constants } from 'node:http2';
 import { describe, expect, it } from 'vitest';
 import { Deadline } from '../../../../src/base/index.ts';
 import { type Status, StatusCode, TransportFailure } from '../../../../src/protocol/grpc/index.ts';
-import { frame, grpcHeaders } from './bad-server.ts';
-import { against, outcomes } from './harness.ts';
-import { drain, echo, rejection } from './methods.ts';
+import { frame, grpcHeaders } from '../../../support/grpc/bad-server.ts';
+import { against, outcomes } from '../../../support/grpc/harness.ts';
+import { drain, echo, rejection } from '../../../support/grpc/methods.ts';
 
 describe('a stream that the server resets', () => {
   it.each([

@@ -8,10 +8,10 @@ import { connectTls, StatusCode, type TlsOptions } from '../../../../src/protoco
 import { type Authority, type CertificatePair, issueAuthority } from '../../../support/pki.ts';
 import { portOf } from '../../../support/servers/ports.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
-import { serveTcp } from './bad-server.ts';
+import { serveTcp } from '../../../support/grpc/bad-server.ts';
 import { type EchoServer, startEchoServer } from './echo-server.ts';
-import { channelTo, toServer } from './harness.ts';
-import { echo, rejection } from './methods.ts';
+import { channelTo, toServer } from '../../../support/grpc/harness.ts';
+import { echo, rejection } from '../../../support/grpc/methods.ts';
 
 let authority: Authority;
 let stranger: Authority;

@@ -5,10 +5,10 @@ import { ServerCredentials } from '@grpc/grpc-js';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import type { ChannelOptions } from '../../../../src/protocol/grpc/index.ts';
 import { issueAuthority } from '../../../support/pki.ts';
-import { serveTcp } from './bad-server.ts';
+import { serveTcp } from '../../../support/grpc/bad-server.ts';
 import { type EchoServer, startEchoServer } from './echo-server.ts';
-import { channelTo } from './harness.ts';
-import { echo, rejection } from './methods.ts';
+import { channelTo } from '../../../support/grpc/harness.ts';
+import { echo, rejection } from '../../../support/grpc/methods.ts';
 
 let plain: EchoServer;
 let secure: EchoServer;

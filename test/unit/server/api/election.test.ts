@@ -4,7 +4,7 @@ import { etcdErrors } from '../../../../src/protocol/wire/etcd-error.ts';
 import { election } from '../../../../src/protocol/wire/services/election.ts';
 import { kv } from '../../../../src/protocol/wire/services/kv.ts';
 import { until } from '../../../support/until.ts';
-import { rejection } from '../../protocol/grpc/methods.ts';
+import { rejection } from '../../../support/grpc/methods.ts';
 import { bytes, collect, serving, textOf } from './harness.ts';
 import { TinyMember } from './tiny-member.ts';
 

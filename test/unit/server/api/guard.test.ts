@@ -11,7 +11,7 @@ import { lock } from '../../../../src/protocol/wire/services/lock.ts';
 import { maintenance } from '../../../../src/protocol/wire/services/maintenance.ts';
 import { watch } from '../../../../src/protocol/wire/services/watch.ts';
 import { exchange, frame } from '../../protocol/grpc/server/harness.ts';
-import { drain, rejection } from '../../protocol/grpc/methods.ts';
+import { drain, rejection } from '../../../support/grpc/methods.ts';
 import { fakeMember, header } from './fake-member.ts';
 import { atEnd, bytes, collect, serving } from './harness.ts';
 import { TinyMember } from './tiny-member.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { StatusCode } from '../../../../src/protocol/grpc/index.ts';
 import { health } from '../../../../src/protocol/wire/services/health.ts';
-import { rejection } from '../../protocol/grpc/methods.ts';
+import { rejection } from '../../../support/grpc/methods.ts';
 import { fakeMember } from './fake-member.ts';
 import { collect, serving } from './harness.ts';
 

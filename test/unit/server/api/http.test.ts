@@ -3,7 +3,7 @@ import type { MemberApi } from '../../../../src/server/member/index.ts';
 import { etcdErrors } from '../../../../src/protocol/wire/etcd-error.ts';
 import { kv } from '../../../../src/protocol/wire/services/kv.ts';
 import { maintenance } from '../../../../src/protocol/wire/services/maintenance.ts';
-import { rejection } from '../../protocol/grpc/methods.ts';
+import { rejection } from '../../../support/grpc/methods.ts';
 import { header, type MemberParts } from './fake-member.ts';
 import { bytes, serving } from './harness.ts';
 import { TinyMember } from './tiny-member.ts';

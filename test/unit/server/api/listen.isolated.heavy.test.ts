@@ -16,7 +16,7 @@ import { kv } from '../../../../src/protocol/wire/services/kv.ts';
 import { type Authority, type CertificatePair, issueAuthority } from '../../../support/pki.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { until } from '../../../support/until.ts';
-import { rejection } from '../../protocol/grpc/methods.ts';
+import { rejection } from '../../../support/grpc/methods.ts';
 import { fakeMember, header } from './fake-member.ts';
 import { atEnd, bytes, serving } from './harness.ts';
 import { TinyMember } from './tiny-member.ts';

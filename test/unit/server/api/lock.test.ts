@@ -4,7 +4,7 @@ import { etcdErrors } from '../../../../src/protocol/wire/etcd-error.ts';
 import { lease } from '../../../../src/protocol/wire/services/lease.ts';
 import { lock } from '../../../../src/protocol/wire/services/lock.ts';
 import { until } from '../../../support/until.ts';
-import { rejection } from '../../protocol/grpc/methods.ts';
+import { rejection } from '../../../support/grpc/methods.ts';
 import { header } from './fake-member.ts';
 import { bytes, serving, textOf } from './harness.ts';
 import { TinyMember } from './tiny-member.ts';

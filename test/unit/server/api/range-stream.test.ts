@@ -3,7 +3,7 @@ import { StatusCode } from '../../../../src/protocol/grpc/index.ts';
 import { etcdErrors } from '../../../../src/protocol/wire/etcd-error.ts';
 import type { RangeRequest } from '../../../../src/protocol/wire/index.ts';
 import { kv } from '../../../../src/protocol/wire/services/kv.ts';
-import { drain } from '../../protocol/grpc/methods.ts';
+import { drain } from '../../../support/grpc/methods.ts';
 import { fakeMember, header } from './fake-member.ts';
 import { bytes, collect, serving, textOf } from './harness.ts';
 import { TinyMember } from './tiny-member.ts';

@@ -8,7 +8,7 @@ import { cluster } from '../../../../src/protocol/wire/services/cluster.ts';
 import { kv } from '../../../../src/protocol/wire/services/kv.ts';
 import { lease } from '../../../../src/protocol/wire/services/lease.ts';
 import { maintenance } from '../../../../src/protocol/wire/services/maintenance.ts';
-import { rejection } from '../../protocol/grpc/methods.ts';
+import { rejection } from '../../../support/grpc/methods.ts';
 import { fakeMember, header, type MemberParts } from './fake-member.ts';
 import { bytes, serving } from './harness.ts';
 

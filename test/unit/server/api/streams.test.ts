@@ -8,7 +8,7 @@ import { lease } from '../../../../src/protocol/wire/services/lease.ts';
 import { maintenance } from '../../../../src/protocol/wire/services/maintenance.ts';
 import { watch } from '../../../../src/protocol/wire/services/watch.ts';
 import { until } from '../../../support/until.ts';
-import { drain, rejection } from '../../protocol/grpc/methods.ts';
+import { drain, rejection } from '../../../support/grpc/methods.ts';
 import { fakeMember, header } from './fake-member.ts';
 import { bytes, collect, serving } from './harness.ts';
 

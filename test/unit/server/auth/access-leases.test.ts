@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { ANONYMOUS } from '../../../../src/server/auth/index.ts';
 import { etcdErrors } from '../../../../src/protocol/wire/etcd-error.ts';
 import { policyWorld as world } from './access-world.ts';
-import { as } from './auth-world.ts';
-import { put } from './requests.ts';
+import { as } from '../../../support/auth/auth-world.ts';
+import { put } from '../../../support/auth/requests.ts';
 
 describe('leases [inv 38]', () => {
   const LEASES: readonly (readonly [lease: bigint, write: boolean, read: boolean])[] = [

@@ -4,7 +4,15 @@ import { expect, it } from 'vitest';
 import { attempt } from '../../../../src/base/index.ts';
 import type { Identity } from '../../../../src/server/auth/index.ts';
 import { RequestOp, TxnRequest } from '../../../../src/protocol/wire/gen/rpc/kv.ts';
-import { addRole, addUser, as, type AuthWorld, bytes, enabledWorld, permission } from './auth-world.ts';
+import {
+  addRole,
+  addUser,
+  as,
+  type AuthWorld,
+  bytes,
+  enabledWorld,
+  permission,
+} from '../../../support/auth/auth-world.ts';
 
 /** An empty end stands for a single key. With so few bounds, most ranges overlap in part. */
 type Range = readonly [key: string, end: string];

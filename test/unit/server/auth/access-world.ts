@@ -1,4 +1,4 @@
-import { addRole, addUser, type AuthWorld, bytes, enabledWorld, permission } from './auth-world.ts';
+import { addRole, addUser, type AuthWorld, bytes, enabledWorld, permission } from '../../../support/auth/auth-world.ts';
 
 /**
  * Authentication is on. `reader` may read r/…, `writer` may write w/…, and `both` may read and write b/…. Lease 1 has a

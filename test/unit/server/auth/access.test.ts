@@ -3,8 +3,8 @@ import { type Access, type Identity, ANONYMOUS } from '../../../../src/server/au
 import { etcdErrors } from '../../../../src/protocol/wire/etcd-error.ts';
 import type { RequestOp, TxnRequest } from '../../../../src/protocol/wire/index.ts';
 import { policyWorld as world } from './access-world.ts';
-import { addRole, addUser, as, bytes, permission } from './auth-world.ts';
-import { compare, del, get, put, txn } from './requests.ts';
+import { addRole, addUser, as, bytes, permission } from '../../../support/auth/auth-world.ts';
+import { compare, del, get, put, txn } from '../../../support/auth/requests.ts';
 
 type Check = (access: Access, identity: Identity) => void;
 

@@ -3,7 +3,15 @@ import { describe, expect, it } from 'vitest';
 import { AuthStore } from '../../../../src/server/auth/index.ts';
 import { etcdErrors } from '../../../../src/protocol/wire/etcd-error.ts';
 import { dumpOf, MemoryBuckets } from '../../../support/fakes/memory-buckets.ts';
-import { addUser, authWorld, type AuthWorld, bytes, enabledWorld, newUser, permission } from './auth-world.ts';
+import {
+  addUser,
+  authWorld,
+  type AuthWorld,
+  bytes,
+  enabledWorld,
+  newUser,
+  permission,
+} from '../../../support/auth/auth-world.ts';
 
 describe('enable and disable', () => {
   it('authentication starts disabled, at auth revision 1', () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { AuthStore, ANONYMOUS } from '../../../../src/server/auth/index.ts';
 import { etcdErrors } from '../../../../src/protocol/wire/etcd-error.ts';
-import { addUser, as, type AuthWorld, authWorld, enabledWorld, newUser } from './auth-world.ts';
+import { addUser, as, type AuthWorld, authWorld, enabledWorld, newUser } from '../../../support/auth/auth-world.ts';
 import { openJwt, pairFor, pem } from './jwt-files.ts';
 
 /** Authentication is on, and alice has a token. */

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isPermissionRange } from '../../../../src/server/auth/key-permissions.ts';
 import { KeyRanges } from '../../../../src/server/auth/key-ranges.ts';
-import { bytes } from './auth-world.ts';
+import { bytes } from '../../../support/auth/auth-world.ts';
 
 type Range = readonly [key: string, end?: string];
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { policyWorld } from './access-world.ts';
-import { as, type AuthWorld, bytes } from './auth-world.ts';
+import { as, type AuthWorld, bytes } from '../../../support/auth/auth-world.ts';
 
 it.each<[string, (world: AuthWorld, name: string) => void]>([
   ['revoked', ({ auth }, name) => auth.users.revokeRole({ name, role: 'reader' })],

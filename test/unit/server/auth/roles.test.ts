@@ -1,7 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import type { Permission } from '../../../../src/protocol/wire/index.ts';
 import { etcdErrors } from '../../../../src/protocol/wire/etcd-error.ts';
-import { addRole, addUser, authWorld, type AuthWorld, bytes, enabledWorld, permission } from './auth-world.ts';
+import {
+  addRole,
+  addUser,
+  authWorld,
+  type AuthWorld,
+  bytes,
+  enabledWorld,
+  permission,
+} from '../../../support/auth/auth-world.ts';
 
 type Step = (world: AuthWorld) => void;
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { enabledWorld, newUser } from './auth-world.ts';
+import { enabledWorld, newUser } from '../../../support/auth/auth-world.ts';
 
 const PASSWORD = 'p4ssw0rd-p4ssw0rd';
 

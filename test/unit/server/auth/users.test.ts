@@ -1,6 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { etcdErrors } from '../../../../src/protocol/wire/etcd-error.ts';
-import { addRole, addUser, authWorld, type AuthWorld, enabledWorld, newUser } from './auth-world.ts';
+import {
+  addRole,
+  addUser,
+  authWorld,
+  type AuthWorld,
+  enabledWorld,
+  newUser,
+} from '../../../support/auth/auth-world.ts';
 
 type Step = (world: AuthWorld) => void;
 const password = (name: string, text = 'new') => ({

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Lessor } from '../../../../src/server/lease/index.ts';
 import { Store } from '../../../../src/server/mvcc/index.ts';
-import { get, put } from '../auth/requests.ts';
+import { get, put } from '../../../support/auth/requests.ts';
 import { lessorWorld, texts, type World } from './lessor-world.ts';
 
 /** A lessor with the keys that are attached to its leases. */

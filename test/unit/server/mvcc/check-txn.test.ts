@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { checkTxn, txnHasPut, txnIsReadonly, txnIsSerializable } from '../../../../src/server/mvcc/index.ts';
 import { etcdErrors } from '../../../../src/protocol/wire/etcd-error.ts';
 import type { RequestOp, TxnRequest } from '../../../../src/protocol/wire/index.ts';
-import { ALL, compare, opDel, opPut, opRange, opTxn, txn } from './harness.ts';
+import { ALL, compare, opDel, opPut, opRange, opTxn, txn } from '../../../support/mvcc/harness.ts';
 
 describe('limits', () => {
   const ranges = (n: number): RequestOp[] => Array.from({ length: n }, () => opRange('a'));

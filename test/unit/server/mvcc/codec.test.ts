@@ -12,7 +12,7 @@ import { IntervalTree } from '../../../../src/server/mvcc/watch/interval-tree.ts
 import { eventSize } from '../../../../src/server/mvcc/watch/response-size.ts';
 import { Event, KeyValue } from '../../../../src/protocol/wire/gen/rpc/mvcc.ts';
 import { WatchResponse } from '../../../../src/protocol/wire/gen/rpc/watch.ts';
-import { bytes } from './harness.ts';
+import { bytes } from '../../../support/mvcc/harness.ts';
 
 const MAX = 0x7fff_ffff_ffff_ffffn;
 const number = fc.oneof(

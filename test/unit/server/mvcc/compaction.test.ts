@@ -19,7 +19,7 @@ import {
   text,
   txn,
   type World,
-} from './harness.ts';
+} from '../../../support/mvcc/harness.ts';
 
 /** Revisions and keys of the stored records: `2.0 a`, a tombstone `3.0 a x`. */
 function records(world: World): string[] {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { hashOf, openWorld, put, putMany, settle, type World } from './harness.ts';
+import { hashOf, openWorld, put, putMany, settle, type World } from '../../../support/mvcc/harness.ts';
 
 describe('[inv 20] a hash in steps', () => {
   /** Each key is written twice, and the history fills several segments. */

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { KeyIndex } from '../../../../src/server/mvcc/keys/key-index.ts';
 import { LEAF_KEYS } from '../../../../src/server/mvcc/keys/leaf.ts';
-import { bytes } from './harness.ts';
+import { bytes } from '../../../support/mvcc/harness.ts';
 
 function scan(index: KeyIndex, start: string, end?: string): number[] {
   const ids: number[] = [];

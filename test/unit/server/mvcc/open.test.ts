@@ -2,7 +2,18 @@ import { describe, expect, it } from 'vitest';
 import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
 import { Store } from '../../../../src/server/mvcc/index.ts';
 import { KeyValue } from '../../../../src/protocol/wire/gen/rpc/mvcc.ts';
-import { hashOf, bytes, FakeDisk, FakeLeases, del, openWorld, put, range, read, shownAll } from './harness.ts';
+import {
+  hashOf,
+  bytes,
+  FakeDisk,
+  FakeLeases,
+  del,
+  openWorld,
+  put,
+  range,
+  read,
+  shownAll,
+} from '../../../support/mvcc/harness.ts';
 
 const revisionKey = (main: bigint, sub: bigint, mark = ''): Uint8Array => {
   const key = new Uint8Array(17 + mark.length);

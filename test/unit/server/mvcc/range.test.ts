@@ -1,7 +1,18 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { checkRange } from '../../../../src/server/mvcc/index.ts';
 import { etcdErrors } from '../../../../src/protocol/wire/etcd-error.ts';
-import { ALL, del, FakeLeases, openWorld, put, range, read, shownAll, text, type World } from './harness.ts';
+import {
+  ALL,
+  del,
+  FakeLeases,
+  openWorld,
+  put,
+  range,
+  read,
+  shownAll,
+  text,
+  type World,
+} from '../../../support/mvcc/harness.ts';
 
 const [NONE, ASCEND, DESCEND] = [0, 1, 2] as const;
 const [KEY, VERSION, CREATE, MOD, VALUE] = [0, 1, 2, 3, 4] as const;

@@ -13,7 +13,7 @@ import {
   shown,
   shownAll,
   txn,
-} from './harness.ts';
+} from '../../../support/mvcc/harness.ts';
 
 describe('revisions', () => {
   it('[inv 14] the revision starts at 1 and increases by one with every request that changes something', () => {

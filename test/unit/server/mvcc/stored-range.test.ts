@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { encodedRange } from '../../../../src/server/mvcc/index.ts';
 import { RangeResponse } from '../../../../src/protocol/wire/gen/rpc/kv.ts';
-import { ALL, FakeLeases, openWorld, put, range, shownAll, type World } from './harness.ts';
+import { ALL, FakeLeases, openWorld, put, range, shownAll, type World } from '../../../support/mvcc/harness.ts';
 
 const SIZES = [0, 1, 100, 127, 128, 5000, 8191, 8192, 70_000, 20, 16_384, 65_535, 3];
 

@@ -15,7 +15,7 @@ import {
   shown,
   shownAll,
   txn,
-} from './harness.ts';
+} from '../../../support/mvcc/harness.ts';
 
 /** Formats the responses of the operations, one line each. */
 function answers(responses: readonly ResponseOp[]): string[] {

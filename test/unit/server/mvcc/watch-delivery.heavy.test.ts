@@ -1,5 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import { ALL, FakeDisk, FakeStream, openWorld, opPut, put, putMany, range, settle, text, txn } from './harness.ts';
+import {
+  ALL,
+  FakeDisk,
+  FakeStream,
+  openWorld,
+  opPut,
+  put,
+  putMany,
+  range,
+  settle,
+  text,
+  txn,
+} from '../../../support/mvcc/harness.ts';
 import type { KeyValue } from '../../../../src/protocol/wire/index.ts';
 
 describe('a receiver that is slow', () => {

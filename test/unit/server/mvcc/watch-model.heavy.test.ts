@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Event, WatchResponse } from '../../../../src/protocol/wire/index.ts';
-import { del, FakeStream, openWorld, opDel, opPut, put, text, txn, type World } from './harness.ts';
-import { type Change, inRange, Model, type Pair, pairOf } from './model.ts';
+import { del, FakeStream, openWorld, opDel, opPut, put, text, txn, type World } from '../../../support/mvcc/harness.ts';
+import { type Change, inRange, Model, type Pair, pairOf } from '../../../support/mvcc/model.ts';
 
 const SEED = 20_261_125;
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type EtcdError, etcdErrors } from '../../../../src/protocol/wire/etcd-error.ts';
-import { FakeStream, openWorld, put, putMany, settle, text } from './harness.ts';
+import { FakeStream, openWorld, put, putMany, settle, text } from '../../../support/mvcc/harness.ts';
 
 describe('creating and cancelling', () => {
   it('watch ids are assigned from 0, and a requested id is used as given', () => {

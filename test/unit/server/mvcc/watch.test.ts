@@ -1,5 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import { ALL, del, FakeStream, openWorld, opDel, opPut, put, putMany, settle, text, txn } from './harness.ts';
+import {
+  ALL,
+  del,
+  FakeStream,
+  openWorld,
+  opDel,
+  opPut,
+  put,
+  putMany,
+  settle,
+  text,
+  txn,
+} from '../../../support/mvcc/harness.ts';
 
 describe('events for a watcher', () => {
   it.each([

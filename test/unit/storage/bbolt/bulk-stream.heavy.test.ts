@@ -2,7 +2,7 @@ import { assert, property } from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { BulkPlan, BulkStream, BulkWriter } from '../../../../src/storage/bbolt/index.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
-import { anyTree, fileWith, PATH, writeTree } from './trees.ts';
+import { anyTree, fileWith, PATH, writeTree } from '../../../support/bbolt/trees.ts';
 
 const keyOf = (i: number): string => `k${String(i).padStart(6, '0')}`;
 

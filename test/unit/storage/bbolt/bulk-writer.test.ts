@@ -2,9 +2,18 @@ import { assert, property } from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type Bucket, BulkWriter, type BulkWriterOptions, type Database } from '../../../../src/storage/bbolt/index.ts';
 import { Page } from '../../../../src/storage/bbolt/page.ts';
-import { errorOf } from './damage.ts';
+import { errorOf } from '../../../support/bbolt/damage.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
-import { anyOptions, anyTree, databaseOf, fileWith, PATH, problemsOf, readTree, type Tree } from './trees.ts';
+import {
+  anyOptions,
+  anyTree,
+  databaseOf,
+  fileWith,
+  PATH,
+  problemsOf,
+  readTree,
+  type Tree,
+} from '../../../support/bbolt/trees.ts';
 
 const hex = (text: string): string => Buffer.from(text).toString('hex');
 

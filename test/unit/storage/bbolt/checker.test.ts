@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Checker } from '../../../../src/storage/bbolt/index.ts';
-import { DamagedFile } from './damage.ts';
-import { databaseOf, fileWith, problemsOf, type Tree } from './trees.ts';
+import { DamagedFile } from '../../../support/bbolt/damage.ts';
+import { databaseOf, fileWith, problemsOf, type Tree } from '../../../support/bbolt/trees.ts';
 
 /**
  * 60 keys 00, 01, ... in 40-byte elements. With 1 KiB pages, the leaves are pages 2 to 4, the branch is page 5, the

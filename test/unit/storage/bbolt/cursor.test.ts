@@ -1,8 +1,8 @@
 import { array, assert, property } from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Bucket } from '../../../../src/storage/bbolt/index.ts';
-import { DamagedFile } from './damage.ts';
-import { anyKey, anyKeys, anyOptions, databaseOf, fileWith, type Tree } from './trees.ts';
+import { DamagedFile } from '../../../support/bbolt/damage.ts';
+import { anyKey, anyKeys, anyOptions, databaseOf, fileWith, type Tree } from '../../../support/bbolt/trees.ts';
 
 function bucketWith(keys: Tree, options = {}): Bucket {
   return databaseOf(fileWith({ '01': keys }, options)).bucket(Uint8Array.of(1))!;

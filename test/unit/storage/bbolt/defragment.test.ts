@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { copyCompacted, openDatabase, runSteps, updateFile } from '../../../../src/storage/bbolt/index.ts';
 import type { MemoryFiles } from '../../../support/fakes/memory-files.ts';
-import { databaseOf, fileWith, PATH, problemsOf, readTree, type Tree } from './trees.ts';
+import { databaseOf, fileWith, PATH, problemsOf, readTree, type Tree } from '../../../support/bbolt/trees.ts';
 
 const tree: Tree = {
   '6b6579': Object.fromEntries(

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { BboltError, openDatabase } from '../../../../src/storage/bbolt/index.ts';
 import { encodeMeta } from '../../../../src/storage/bbolt/meta.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
-import { DamagedFile, errorOf } from './damage.ts';
-import { fileWith, PATH } from './trees.ts';
+import { DamagedFile, errorOf } from '../../../support/bbolt/damage.ts';
+import { fileWith, PATH } from '../../../support/bbolt/trees.ts';
 
 function sample(pageSize = 4096): DamagedFile {
   return new DamagedFile(fileWith({ '6b6579': { '01': 'aa', '02': 'bb' } }, { pageSize }));

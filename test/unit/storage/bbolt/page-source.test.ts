@@ -5,7 +5,7 @@ import { Database } from '../../../../src/storage/bbolt/index.ts';
 import { encodeMeta } from '../../../../src/storage/bbolt/meta.ts';
 import { PageSource } from '../../../../src/storage/bbolt/page-source.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
-import { databaseOf, fileWith, PATH, problemsOf, readTree, type Tree } from './trees.ts';
+import { databaseOf, fileWith, PATH, problemsOf, readTree, type Tree } from '../../../support/bbolt/trees.ts';
 
 const CHUNK = 64 * 1024;
 

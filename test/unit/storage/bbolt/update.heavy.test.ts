@@ -13,7 +13,7 @@ import {
   problemsOf,
   readTree,
   type Tree,
-} from './trees.ts';
+} from '../../../support/bbolt/trees.ts';
 
 type Change =
   | { readonly kind: 'put'; readonly bucket: string; readonly key: string; readonly value: string }

@@ -2,7 +2,7 @@ import { assert, bigInt, property, string, uint8Array } from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { KeyValue } from '../../../../src/protocol/wire/gen/rpc/mvcc.ts';
 import { KeyValueReader, RevisionKey, revisionLimit } from '../../../../src/storage/schema/index.ts';
-import { encodeKeyValue, lengthField, numberField, revisionBytes, varint } from '../../offline/snapshot/history.ts';
+import { encodeKeyValue, lengthField, numberField, revisionBytes, varint } from '../../../support/offline/history.ts';
 
 const int64 = bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n });
 

@@ -1,7 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { EMPTY_SNAPSHOT, LogWriter, readLog, repairLog } from '../../../../src/storage/wal/index.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
-import { DIRECTORY, entriesOf, entry, hardState, segmentPaths, summary, writeSample } from './sample-log.ts';
+import {
+  DIRECTORY,
+  entriesOf,
+  entry,
+  hardState,
+  segmentPaths,
+  summary,
+  writeSample,
+} from '../../../support/wal/sample-log.ts';
 
 describe('a length without a record behind the last one', () => {
   it.each([

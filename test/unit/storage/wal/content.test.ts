@@ -3,7 +3,7 @@ import { EMPTY_SNAPSHOT, LogWriter, readLog, repairLog } from '../../../../src/s
 import { frame } from '../../../../src/storage/wal/frame.ts';
 import { RecordEncoder, RecordType } from '../../../../src/storage/wal/records.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
-import { DIRECTORY, entriesOf, METADATA, outcome } from './sample-log.ts';
+import { DIRECTORY, entriesOf, METADATA, outcome } from '../../../support/wal/sample-log.ts';
 
 const encode = (...records: readonly (readonly [number, Uint8Array])[]): MemoryFiles => {
   const encoder = new RecordEncoder();

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { entrySize } from '../../../../src/storage/schema/index.ts';
 import { RecordEncoder, RecordType } from '../../../../src/storage/wal/records.ts';
-import { encodeEntry } from './encode-entry.ts';
+import { encodeEntry } from '../../../support/wal/encode-entry.ts';
 
 const uint64 = fc.oneof(fc.bigInt(0n, 20_000n), fc.bigInt(0n, 2n ** 64n - 1n));
 /** Sizes near the points where a varint length grows by a byte, and where the encoder's buffer becomes too small. */

@@ -8,7 +8,16 @@ import {
   repairLog,
 } from '../../../../src/storage/wal/index.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
-import { DIRECTORY, entriesOf, entry, hardState, METADATA, outcome, segmentPaths, writeSample } from './sample-log.ts';
+import {
+  DIRECTORY,
+  entriesOf,
+  entry,
+  hardState,
+  METADATA,
+  outcome,
+  segmentPaths,
+  writeSample,
+} from '../../../support/wal/sample-log.ts';
 
 const open = (files: MemoryFiles): LogWriter =>
   LogWriter.open(files, DIRECTORY, EMPTY_SNAPSHOT, () => undefined).writer;

@@ -8,7 +8,7 @@ import {
   readSnapshotMarks,
 } from '../../../../src/storage/wal/index.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
-import { DIRECTORY, entry, hardState, mark, METADATA } from './sample-log.ts';
+import { DIRECTORY, entry, hardState, mark, METADATA } from '../../../support/wal/sample-log.ts';
 
 const newLog = (files: MemoryFiles, segmentBytes = 100_000): LogWriter =>
   LogWriter.create(files, DIRECTORY, METADATA, { segmentBytes });

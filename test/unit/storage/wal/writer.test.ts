@@ -26,7 +26,7 @@ import {
   segmentPaths,
   summary,
   writeSample,
-} from './sample-log.ts';
+} from '../../../support/wal/sample-log.ts';
 
 const FIRST = '0000000000000000-0000000000000000.wal';
 

@@ -2,9 +2,9 @@ import { copyFileSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { runOffline } from '../../../../support/cli.ts';
-import { DamagedFile } from '../../../../unit/storage/bbolt/damage.ts';
-import { History } from '../../../../unit/offline/snapshot/history.ts';
-import { dataDirectory, databaseOf, useScratch } from '../../../../unit/cli/commands/offline/scratch.ts';
+import { DamagedFile } from '../../../../support/bbolt/damage.ts';
+import { History } from '../../../../support/offline/history.ts';
+import { dataDirectory, databaseOf, useScratch } from '../../../../support/offline/scratch.ts';
 
 const scratch = useScratch();
 

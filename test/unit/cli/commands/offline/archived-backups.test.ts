@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { tarOf, zipOf } from '../../../../support/archives.ts';
 import { runOffline } from '../../../../support/cli.ts';
 import { snapshotAfter } from '../../../operations/backup/bench.ts';
-import { databaseOf, someHistory, useScratch, withDigest } from './scratch.ts';
+import { databaseOf, someHistory, useScratch, withDigest } from '../../../../support/offline/scratch.ts';
 
 const scratch = useScratch();
 const snapshot = Buffer.from(withDigest(databaseOf(someHistory())));

@@ -5,7 +5,7 @@ import { expect } from 'vitest';
 import type { Members } from '../../../../support/archives.ts';
 import { runOffline } from '../../../../support/cli.ts';
 import { ClusterModel } from '../../../operations/backup/cluster-model.ts';
-import { useScratch } from './scratch.ts';
+import { useScratch } from '../../../../support/offline/scratch.ts';
 
 const NOW_MS = Date.now();
 export const ago = (hours: number): Date => new Date(NOW_MS - hours * 3_600_000);

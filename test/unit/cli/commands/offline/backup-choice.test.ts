@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { runOffline } from '../../../../support/cli.ts';
 import { named, useBackupChecks } from './backup-checks.ts';
-import { databaseOf, someHistory, v2Database, withDigest } from './scratch.ts';
+import { databaseOf, someHistory, v2Database, withDigest } from '../../../../support/offline/scratch.ts';
 
 const { scratch, folderOf } = useBackupChecks();
 const snapshot = withDigest(databaseOf(someHistory()));

@@ -10,7 +10,7 @@ import { checkBackups } from '../../../../../src/operations/backup/check/index.t
 import { type Members, tarOf, zipOf, zstdOf } from '../../../../support/archives.ts';
 import { runOffline } from '../../../../support/cli.ts';
 import { printedArguments, printedCommands } from '../../../../support/printed-commands.ts';
-import { databaseOf, someHistory, useScratch, v2Database, withDigest } from './scratch.ts';
+import { databaseOf, someHistory, useScratch, v2Database, withDigest } from '../../../../support/offline/scratch.ts';
 import { itWith } from '../../../../support/skipped.ts';
 
 const scratch = useScratch();

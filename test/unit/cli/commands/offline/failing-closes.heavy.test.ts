@@ -3,7 +3,7 @@ import { gzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { runOffline } from '../../../../support/cli.ts';
 import { callsOf, type FileFault, withFailingCall } from '../../../../support/fakes/failing-calls.ts';
-import { databaseOf, dataDirectory, someHistory, useScratch, withDigest } from './scratch.ts';
+import { databaseOf, dataDirectory, someHistory, useScratch, withDigest } from '../../../../support/offline/scratch.ts';
 
 const scratch = useScratch();
 

@@ -6,8 +6,8 @@ import { startCluster } from '../../../../../src/embed/index.ts';
 import { RangeResponse } from '../../../../../src/protocol/wire/gen/rpc/kv.ts';
 import { runOffline, runPatiently } from '../../../../support/cli.ts';
 import type { FakeIo } from '../../../../support/fakes/fake-io.ts';
-import { History } from '../../../offline/snapshot/history.ts';
-import { dataDirectory, databaseOf, someHistory, useScratch, withDigest } from './scratch.ts';
+import { History } from '../../../../support/offline/history.ts';
+import { dataDirectory, databaseOf, someHistory, useScratch, withDigest } from '../../../../support/offline/scratch.ts';
 
 const scratch = useScratch();
 const database = databaseOf(someHistory());

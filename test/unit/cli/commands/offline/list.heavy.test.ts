@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { runOffline } from '../../../../support/cli.ts';
-import { History } from '../../../offline/snapshot/history.ts';
-import { databaseOf, useScratch } from './scratch.ts';
+import { History } from '../../../../support/offline/history.ts';
+import { databaseOf, useScratch } from '../../../../support/offline/scratch.ts';
 
 const scratch = useScratch();
 

@@ -2,8 +2,8 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { Bucket } from '../../../../../src/storage/bbolt/bucket.ts';
 import { runOffline } from '../../../../support/cli.ts';
-import { History } from '../../../offline/snapshot/history.ts';
-import { databaseOf, useScratch, withDigest } from './scratch.ts';
+import { History } from '../../../../support/offline/history.ts';
+import { databaseOf, useScratch, withDigest } from '../../../../support/offline/scratch.ts';
 
 const scratch = useScratch();
 

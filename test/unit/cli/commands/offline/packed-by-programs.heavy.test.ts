@@ -5,7 +5,7 @@ import { nodeFiles } from '../../../../../src/base/files/node-files.ts';
 import { contentsOf } from '../../../../../src/offline/snapshot/index.ts';
 import { tarOf } from '../../../../support/archives.ts';
 import { runOffline } from '../../../../support/cli.ts';
-import { databaseOf, someHistory, useScratch, withDigest } from './scratch.ts';
+import { databaseOf, someHistory, useScratch, withDigest } from '../../../../support/offline/scratch.ts';
 
 const scratch = useScratch();
 afterEach(() => void vi.unstubAllEnvs());

@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { SKIPPABLE, tarOf, zipOf, zstdOf } from '../../../../support/archives.ts';
 import { runOffline } from '../../../../support/cli.ts';
 import { printedArguments, printedCommands } from '../../../../support/printed-commands.ts';
-import { databaseOf, someHistory, useScratch, withDigest } from './scratch.ts';
+import { databaseOf, someHistory, useScratch, withDigest } from '../../../../support/offline/scratch.ts';
 
 const scratch = useScratch();
 const copied = Buffer.from(databaseOf(someHistory()));

@@ -7,9 +7,9 @@ import { etcdutlTree } from '../../../../../src/cli/etcdutl-tree.ts';
 import { startCluster } from '../../../../../src/embed/index.ts';
 import { runOffline } from '../../../../support/cli.ts';
 import { allCommands } from '../../../../support/command-tree.ts';
-import { ENABLE_AUTH, Log, put, type Request, WAL } from '../../../offline/rescue/fixture.ts';
+import { ENABLE_AUTH, Log, put, type Request, WAL } from '../../../../support/offline/rescue-fixture.ts';
 import { Cluster } from '../edits/cluster.ts';
-import { useScratch, withDigest } from './scratch.ts';
+import { useScratch, withDigest } from '../../../../support/offline/scratch.ts';
 
 /** The command lines that read the key `a` from FILE. */
 const READERS: Readonly<Record<string, string>> = {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { runOffline } from '../../../../support/cli.ts';
 import { printedArguments, printedCommands } from '../../../../support/printed-commands.ts';
-import { databaseOf, MEMBER, someHistory, useScratch, withDigest } from './scratch.ts';
+import { databaseOf, MEMBER, someHistory, useScratch, withDigest } from '../../../../support/offline/scratch.ts';
 import { itWith } from '../../../../support/skipped.ts';
 import { LOCKS } from '../../../../support/system.ts';
 

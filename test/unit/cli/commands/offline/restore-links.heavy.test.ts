@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, renameSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { runOffline } from '../../../../support/cli.ts';
-import { databaseOf, someHistory, useScratch, withDigest } from './scratch.ts';
+import { databaseOf, someHistory, useScratch, withDigest } from '../../../../support/offline/scratch.ts';
 
 const scratch = useScratch();
 let count = 0;

@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { runOffline } from '../../../../support/cli.ts';
 import { printedArguments, printedCommands } from '../../../../support/printed-commands.ts';
-import { dataDirectory, databaseOf, someHistory, useScratch, withDigest } from './scratch.ts';
+import { dataDirectory, databaseOf, someHistory, useScratch, withDigest } from '../../../../support/offline/scratch.ts';
 
 const scratch = useScratch();
 

@@ -10,7 +10,7 @@ import type { FakeIoOptions } from '../../../../support/fakes/fake-io.ts';
 import { DEBIAN_UNIT, manifest } from '../../../../support/host/node-layouts.ts';
 import { NodeRoot } from '../../../../support/host/node-root.ts';
 import { printedArguments, printedCommands } from '../../../../support/printed-commands.ts';
-import { databaseOf, someHistory, withDigest } from './scratch.ts';
+import { databaseOf, someHistory, withDigest } from '../../../../support/offline/scratch.ts';
 
 const MANIFESTS = '/etc/kubernetes/manifests';
 

@@ -3,7 +3,7 @@ import { chmodSync, chownSync, mkdirSync, readdirSync, renameSync, statSync, sym
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { runOffline } from '../../../../support/cli.ts';
-import { databaseOf, someHistory, useScratch, withDigest } from './scratch.ts';
+import { databaseOf, someHistory, useScratch, withDigest } from '../../../../support/offline/scratch.ts';
 
 const scratch = useScratch();
 

@@ -3,7 +3,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { runOffline } from '../../../../support/cli.ts';
 import { fakeIo } from '../../../../support/fakes/fake-io.ts';
 import { itWith } from '../../../../support/skipped.ts';
-import { databaseOf, someHistory, useScratch, withDigest } from './scratch.ts';
+import { databaseOf, someHistory, useScratch, withDigest } from '../../../../support/offline/scratch.ts';
 
 const scratch = useScratch();
 const database = databaseOf(someHistory());

@@ -2,7 +2,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { tryLockFile } from '../../../../../src/base/files/file-lock.ts';
 import { runOffline } from '../../../../support/cli.ts';
 import { fakeIo } from '../../../../support/fakes/fake-io.ts';
-import { dataDirectory, databaseOf, someHistory, useScratch, withDigest } from './scratch.ts';
+import { dataDirectory, databaseOf, someHistory, useScratch, withDigest } from '../../../../support/offline/scratch.ts';
 import { itWith } from '../../../../support/skipped.ts';
 import { LOCKS } from '../../../../support/system.ts';
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { tryLockFile } from '../../../../../src/base/files/file-lock.ts';
 import { runOffline } from '../../../../support/cli.ts';
-import { History } from '../../../offline/snapshot/history.ts';
-import { dataDirectory, databaseOf, someHistory, useScratch, withDigest } from './scratch.ts';
+import { History } from '../../../../support/offline/history.ts';
+import { dataDirectory, databaseOf, someHistory, useScratch, withDigest } from '../../../../support/offline/scratch.ts';
 import { itWith } from '../../../../support/skipped.ts';
 import { LOCKS } from '../../../../support/system.ts';
 

@@ -6,7 +6,7 @@ import { runOffline } from '../../../../support/cli.ts';
 import { byDepth } from '../../../../support/depth.ts';
 import { callsOf, type FileFault, withFailingCall } from '../../../../support/fakes/failing-calls.ts';
 import { flipped, snapshotAfter } from '../../../operations/backup/bench.ts';
-import { useScratch } from './scratch.ts';
+import { useScratch } from '../../../../support/offline/scratch.ts';
 
 const scratch = useScratch();
 afterEach(() => scratch.names().forEach((name) => scratch.remove(name)));

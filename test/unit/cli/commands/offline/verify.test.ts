@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { runOffline } from '../../../../support/cli.ts';
-import { dataDirectory, databaseOf, someHistory, useScratch, withDigest } from './scratch.ts';
+import { dataDirectory, databaseOf, someHistory, useScratch, withDigest } from '../../../../support/offline/scratch.ts';
 
 const scratch = useScratch();
 const database = databaseOf(someHistory());

@@ -5,7 +5,7 @@ import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { runCli } from '../../../../support/cli.ts';
 import { Home } from '../../../../support/home.ts';
 import { issueAuthority } from '../../../../support/pki.ts';
-import { serveTcp } from '../../../protocol/grpc/bad-server.ts';
+import { serveTcp } from '../../../../support/grpc/bad-server.ts';
 
 const POD = {
   metadata: { name: 'etcd-a', namespace: 'kube-system', labels: { component: 'etcd' } },

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { runCli } from '../../../../support/cli.ts';
 import { type Built, nodeLayouts, ROOT_PASSWORD } from '../../../../support/host/node-layouts.ts';
 import { NodeRoot } from '../../../../support/host/node-root.ts';
-import { connect, edit, home, type Layout, MANIFEST, node, PKI, ports } from './node.ts';
+import { connect, edit, home, type Layout, MANIFEST, node, PKI, ports } from '../../../../support/host/local-node.ts';
 
 describe.each(Object.keys(nodeLayouts) as Layout[])('on %s', (layout) => {
   it('--local and context add find the same connection on a node', async () => {

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { relative } from 'node:path';
 import { expect, it } from 'vitest';
 import { compareChecksums } from '../../../../../src/operations/backup/check/checksums.ts';
-import { useScratch } from '../../../cli/commands/offline/scratch.ts';
+import { useScratch } from '../../../../support/offline/scratch.ts';
 import { backup, options } from './evidence.ts';
 
 const scratch = useScratch();

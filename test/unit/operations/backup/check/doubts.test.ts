@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { doubtsAbout, type Evidence } from '../../../../../src/operations/backup/check/doubts.ts';
 import type { CheckedBackup } from '../../../../../src/operations/backup/check/results.ts';
-import { useScratch } from '../../../cli/commands/offline/scratch.ts';
+import { useScratch } from '../../../../support/offline/scratch.ts';
 import { ago, at, backup, HOUR, MINUTE, nameTime, NOW_MS } from './evidence.ts';
 
 const scratch = useScratch();

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { nodeFiles } from '../../../../../src/base/files/node-files.ts';
 import { findFiles } from '../../../../../src/operations/backup/check/find.ts';
 import { checkBackups } from '../../../../../src/operations/backup/check/index.ts';
-import { useScratch } from '../../../cli/commands/offline/scratch.ts';
+import { useScratch } from '../../../../support/offline/scratch.ts';
 import { ClusterModel } from '../cluster-model.ts';
 import { options } from './evidence.ts';
 

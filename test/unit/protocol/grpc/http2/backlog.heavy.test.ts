@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import { expect, it } from 'vitest';
 import { ClientSession } from '../../../../../src/protocol/grpc/http2/index.ts';
-import { emptySettings } from '../bad-server.ts';
+import { emptySettings } from '../../../../support/grpc/bad-server.ts';
 
 const PING = Buffer.from([0, 0, 8, 6, 0, 0, 0, 0, 0, ...Buffer.alloc(8)]);
 const MORE_THAN_THE_LIMIT = 10_100;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { StatusCode } from '../../../../../src/protocol/grpc/index.ts';
-import { answer, emptySettings, grpcHeaders, serveHttp2, serveTcp } from '../bad-server.ts';
-import { toServer } from '../harness.ts';
-import { drain, echo, rejection } from '../methods.ts';
+import { answer, emptySettings, grpcHeaders, serveHttp2, serveTcp } from '../../../../support/grpc/bad-server.ts';
+import { toServer } from '../../../../support/grpc/harness.ts';
+import { drain, echo, rejection } from '../../../../support/grpc/methods.ts';
 
 const frame = (type: number, flags: number, streamId: number, payload: Buffer = Buffer.alloc(0)): Buffer =>
   Buffer.concat([Buffer.from([0, payload.length >> 8, payload.length & 255, type, flags, 0, 0, 0, streamId]), payload]);

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type CancelSignal, Deadline } from '../../../../../src/base/index.ts';
 import { GrpcError, StatusCode } from '../../../../../src/protocol/grpc/index.ts';
 import { until } from '../../../../support/until.ts';
-import { drain, rejection } from '../methods.ts';
+import { drain, rejection } from '../../../../support/grpc/methods.ts';
 import { exchange, frame, grpcHeaders, methods, start } from './harness.ts';
 
 /** A server whose handlers wait for their call's signal, and record when it fires. */

@@ -13,7 +13,7 @@ import {
 import { HpackEncoder } from '../../../../../src/protocol/grpc/http2/hpack-encoder.ts';
 import { GrpcError, StatusCode } from '../../../../../src/protocol/grpc/index.ts';
 import { until } from '../../../../support/until.ts';
-import { drain, rejection } from '../methods.ts';
+import { drain, rejection } from '../../../../support/grpc/methods.ts';
 import { frame, methods, start } from './harness.ts';
 
 const lastStreamId = ({ payload }: Frame): number => payload.readUInt32BE(0);

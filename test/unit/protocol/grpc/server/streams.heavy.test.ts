@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { StatusCode } from '../../../../../src/protocol/grpc/index.ts';
 import { until } from '../../../../support/until.ts';
-import { drain, rejection } from '../methods.ts';
+import { drain, rejection } from '../../../../support/grpc/methods.ts';
 import { frame, grpcHeaders, methods, start } from './harness.ts';
 
 describe('a server stream', () => {

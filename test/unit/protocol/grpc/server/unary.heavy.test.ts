@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { GrpcError, StatusCode } from '../../../../../src/protocol/grpc/index.ts';
-import { rejection } from '../methods.ts';
+import { rejection } from '../../../../support/grpc/methods.ts';
 import { methods, start, text } from './harness.ts';
 
 describe('a unary method', () => {

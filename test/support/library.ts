@@ -1,8 +1,8 @@
 import { onTestFinished } from 'vitest';
-import { type ClusterOptions, startCluster } from '../../../src/embed/index.ts';
-import { connect, type ConnectOptions, type Etcd } from '../../../src/library/index.ts';
-import { Link } from '../../support/servers/link.ts';
-import { eventually as repeat } from '../../support/until.ts';
+import { type ClusterOptions, startCluster } from '../../src/embed/index.ts';
+import { connect, type ConnectOptions, type Etcd } from '../../src/library/index.ts';
+import { Link } from './servers/link.ts';
+import { eventually as repeat } from './until.ts';
 
 /** Opens a client that is closed after the test. */
 export async function open(options: Omit<ConnectOptions, 'values'>): Promise<Etcd> {

@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { beforeAll } from 'vitest';
-import { restore } from '../../../../../src/offline/snapshot/index.ts';
-import { temporaryFolder } from '../../../../support/temporary-folder.ts';
-import { History } from '../../../offline/snapshot/history.ts';
+import { restore } from '../../../src/offline/snapshot/index.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
+import { History } from './history.ts';
 
 /** A temporary directory for one test suite, with helpers to create and list files. */
 export class Scratch {

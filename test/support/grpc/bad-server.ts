@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import http2, { type IncomingHttpHeaders, type ServerHttp2Session, type ServerHttp2Stream } from 'node:http2';
 import { createServer, type Socket } from 'node:net';
-import { encodeFrame } from '../../../../src/protocol/grpc/framing.ts';
-import { portOf } from '../../../support/servers/ports.ts';
+import { encodeFrame } from '../../../src/protocol/grpc/framing.ts';
+import { portOf } from '../servers/ports.ts';
 
 /** A server for one test. Stopping it closes all its connections. */
 export interface BadServer {

@@ -1,14 +1,9 @@
-import {
-  AuthStore,
-  type AuthStoreOptions,
-  type Identity,
-  openTokenProvider,
-} from '../../../../src/server/auth/index.ts';
-import type { TokenProvider } from '../../../../src/server/auth/index.ts';
-import type { LogEvent } from '../../../../src/base/index.ts';
-import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
-import { type Permission, Permission_Type } from '../../../../src/protocol/wire/index.ts';
-import { MemoryBuckets } from '../../../support/fakes/memory-buckets.ts';
+import { AuthStore, type AuthStoreOptions, type Identity, openTokenProvider } from '../../../src/server/auth/index.ts';
+import type { TokenProvider } from '../../../src/server/auth/index.ts';
+import type { LogEvent } from '../../../src/base/index.ts';
+import { VirtualClock } from '../../../src/base/virtual-clock.ts';
+import { type Permission, Permission_Type } from '../../../src/protocol/wire/index.ts';
+import { MemoryBuckets } from '../fakes/memory-buckets.ts';
 
 export interface AuthWorld {
   readonly clock: VirtualClock;

@@ -1,23 +1,23 @@
-import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
-import type { BucketReader, Record } from '../../../../src/server/backend/index.ts';
-import { compareBytes } from '../../../../src/base/index.ts';
+import { VirtualClock } from '../../../src/base/virtual-clock.ts';
+import type { BucketReader, Record } from '../../../src/server/backend/index.ts';
+import { compareBytes } from '../../../src/base/index.ts';
 import {
   type LeaseBook,
   Store,
   type StoreDeps,
   type StoreHash,
   type WatchSession,
-} from '../../../../src/server/mvcc/index.ts';
+} from '../../../src/server/mvcc/index.ts';
 import {
   Compare,
   DeleteRangeRequest,
   PutRequest,
   RangeRequest,
   TxnRequest,
-} from '../../../../src/protocol/wire/gen/rpc/kv.ts';
-import { WatchCreateRequest } from '../../../../src/protocol/wire/gen/rpc/watch.ts';
-import type { Event, KeyValue, RequestOp, WatchResponse } from '../../../../src/protocol/wire/index.ts';
-import type { BucketName } from '../../../../src/storage/schema/index.ts';
+} from '../../../src/protocol/wire/gen/rpc/kv.ts';
+import { WatchCreateRequest } from '../../../src/protocol/wire/gen/rpc/watch.ts';
+import type { Event, KeyValue, RequestOp, WatchResponse } from '../../../src/protocol/wire/index.ts';
+import type { BucketName } from '../../../src/storage/schema/index.ts';
 
 export const bytes = (text: string): Uint8Array => Uint8Array.from(Buffer.from(text, 'latin1'));
 export const text = (value: Uint8Array): string => Buffer.from(value).toString('latin1');

@@ -4,8 +4,8 @@ import type {
   PutRequest,
   RangeRequest,
   TxnRequest,
-} from '../../../../src/protocol/wire/index.ts';
-import { RangeRequest as RangeCodec } from '../../../../src/protocol/wire/gen/rpc/kv.ts';
+} from '../../../src/protocol/wire/index.ts';
+import { RangeRequest as RangeCodec } from '../../../src/protocol/wire/gen/rpc/kv.ts';
 import { bytes } from './auth-world.ts';
 
 export const get = (key: string, end = ''): RangeRequest =>

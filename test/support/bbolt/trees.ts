@@ -6,8 +6,8 @@ import {
   type BulkWriterOptions,
   Checker,
   Database,
-} from '../../../../src/storage/bbolt/index.ts';
-import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
+} from '../../../src/storage/bbolt/index.ts';
+import { MemoryFiles } from '../fakes/memory-files.ts';
 
 /** Keys in hex, each with a value in hex or a bucket. */
 export interface Tree {

@@ -1,6 +1,6 @@
-import { Database } from '../../../../src/storage/bbolt/index.ts';
-import { encodeMeta, type Meta } from '../../../../src/storage/bbolt/meta.ts';
-import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
+import { Database } from '../../../src/storage/bbolt/index.ts';
+import { encodeMeta, type Meta } from '../../../src/storage/bbolt/meta.ts';
+import { MemoryFiles } from '../fakes/memory-files.ts';
 import { PATH } from './trees.ts';
 
 /** A database file in memory, for a test to damage in a certain place. */

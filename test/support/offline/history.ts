@@ -3,9 +3,9 @@
  * their hash by etcd's definition.
  */
 import { Buffer } from 'node:buffer';
-import { BulkWriter } from '../../../../src/storage/bbolt/index.ts';
-import { crc32c } from '../../../../src/base/crc32c.ts';
-import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
+import { BulkWriter } from '../../../src/storage/bbolt/index.ts';
+import { crc32c } from '../../../src/base/crc32c.ts';
+import { MemoryFiles } from '../fakes/memory-files.ts';
 
 export interface StoredRecord {
   readonly key: string;

@@ -1,5 +1,5 @@
-import { crc32c } from '../../../../src/base/crc32c.ts';
-import type { FileSystem } from '../../../../src/base/index.ts';
+import { crc32c } from '../../../src/base/crc32c.ts';
+import type { FileSystem } from '../../../src/base/index.ts';
 import {
   EMPTY_SNAPSHOT,
   type Entry,
@@ -10,7 +10,7 @@ import {
   type SnapshotMark,
   WalError,
   type WriterOptions,
-} from '../../../../src/storage/wal/index.ts';
+} from '../../../src/storage/wal/index.ts';
 
 export const DIRECTORY = '/data/member/wal';
 export const METADATA = encodeMemberIds({ memberId: 0x8e9e05c52164694dn, clusterId: 0xcdf818194e3a8c32n });

@@ -1,5 +1,5 @@
-import { type Address, Channel, type ChannelOptions } from '../../../../src/protocol/grpc/index.ts';
-import { cleanups } from '../../../support/cleanups.ts';
+import { type Address, Channel, type ChannelOptions } from '../../../src/protocol/grpc/index.ts';
+import { cleanups } from '../cleanups.ts';
 import { answer, type BadServer, type Behaviour, serveHttp2 } from './bad-server.ts';
 import { drain, echo, rejection } from './methods.ts';
 

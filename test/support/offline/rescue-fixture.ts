@@ -1,12 +1,12 @@
-import { onRelease } from '../../../../src/base/index.ts';
-import { type ConfChangeV1, encodeConfChange } from '../../../../src/server/raft/index.ts';
-import { salvage, type SalvageOptions } from '../../../../src/offline/rescue/index.ts';
-import { encodeMemberRecord, segmentFileName } from '../../../../src/storage/schema/index.ts';
-import { encodeHardState, encodeMemberIds, encodeSnapshotMark } from '../../../../src/storage/wal/messages.ts';
-import { RecordEncoder, RecordType } from '../../../../src/storage/wal/records.ts';
-import { EntryType, InternalRaftRequest, StoreRequest } from '../../../../src/protocol/wire/disk.ts';
-import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
-import { encodeEntry } from '../../storage/wal/encode-entry.ts';
+import { onRelease } from '../../../src/base/index.ts';
+import { type ConfChangeV1, encodeConfChange } from '../../../src/server/raft/index.ts';
+import { salvage, type SalvageOptions } from '../../../src/offline/rescue/index.ts';
+import { encodeMemberRecord, segmentFileName } from '../../../src/storage/schema/index.ts';
+import { encodeHardState, encodeMemberIds, encodeSnapshotMark } from '../../../src/storage/wal/messages.ts';
+import { RecordEncoder, RecordType } from '../../../src/storage/wal/records.ts';
+import { EntryType, InternalRaftRequest, StoreRequest } from '../../../src/protocol/wire/disk.ts';
+import { MemoryFiles } from '../fakes/memory-files.ts';
+import { encodeEntry } from '../wal/encode-entry.ts';
 
 export const DB = '/data/member/snap/db';
 export const WAL = `/data/member/wal/${segmentFileName(0n, 0n)}`;

@@ -1,4 +1,4 @@
-import type { Method } from '../../../../src/protocol/grpc/index.ts';
+import type { Method } from '../../../src/protocol/grpc/index.ts';
 
 /** The tests encode messages as UTF-8 text, so that they are readable in a failing assertion. */
 export const textMethod = (path: string, requestStream = false, responseStream = false): Method<string, string> => ({

@@ -1,10 +1,10 @@
 /**
  * Helpers for the lock and elect tests: a fake lease that lives until the test ends it, and waits that need no timers.
  */
-import type { CallBounds } from '../../../../src/client/index.ts';
-import type { FakeIo } from '../../../support/fakes/fake-io.ts';
-import { stream, type Stubs } from '../../../support/fakes/fake-client.ts';
-import { until } from '../../../support/until.ts';
+import type { CallBounds } from '../../src/client/index.ts';
+import type { FakeIo } from './fakes/fake-io.ts';
+import { stream, type Stubs } from './fakes/fake-client.ts';
+import { until } from './until.ts';
 
 /** Returns the bytes of a text as a plain Uint8Array, as in requests. A Buffer would not compare equal. */
 export const bytes = (text: string, encoding: BufferEncoding = 'utf8'): Uint8Array =>

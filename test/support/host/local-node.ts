@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
-import { etcdctl } from '../../../../../src/base/index.ts';
-import { ClientError } from '../../../../../src/client/index.ts';
-import { runCli } from '../../../../support/cli.ts';
-import { Home } from '../../../../support/home.ts';
-import { nodeLayouts } from '../../../../support/host/node-layouts.ts';
-import { NodeRoot } from '../../../../support/host/node-root.ts';
-import { wordsOf } from '../../../../support/words.ts';
+import { etcdctl } from '../../../src/base/index.ts';
+import { ClientError } from '../../../src/client/index.ts';
+import { runCli } from '../cli.ts';
+import { Home } from '../home.ts';
+import { nodeLayouts } from './node-layouts.ts';
+import { NodeRoot } from './node-root.ts';
+import { wordsOf } from '../words.ts';
 
 export type Layout = keyof typeof nodeLayouts;
 

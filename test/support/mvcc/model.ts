@@ -10,7 +10,7 @@ import type {
   RangeRequest,
   RequestOp,
   TxnRequest,
-} from '../../../../src/protocol/wire/index.ts';
+} from '../../../src/protocol/wire/index.ts';
 import { text } from './harness.ts';
 
 export interface Pair {
