@@ -18,17 +18,17 @@ const FOR_BUNDLERS = { format: 'esm', outExtension: { '.js': '.mjs' } } as const
 export async function buildLibrary(dist: string): Promise<void> {
   const outdir = `${dist}/library`;
   const options = { ...READABLE, outdir, inject: ['./tools/build/real-timers.ts'] };
-  const timerPromises = replace(/^node:timers\/promises$/, 'real-timer-promises.ts');
+
   await bundle({
     ...options,
     ...COMMON_JS,
     ...AS_SCRIPT,
     ...POSITIONS_MAP,
-    plugins: [requireEsModules, timerPromises],
+    plugins: [requireEsModules],
     entryPoints: ENTRY_POINTS,
   });
   const encodings = replace(/^\.\/encodings\.ts$/, 'static-encodings.ts');
-  await bundle({ ...options, ...FOR_BUNDLERS, plugins: [encodings, timerPromises], entryPoints: CLIENTS });
+  await bundle({ ...options, ...FOR_BUNDLERS, plugins: [encodings], entryPoints: CLIENTS });
   writeDeclarations(
     Object.values(ENTRY_POINTS).map((path) => join(root, path)),
     `${outdir}/types`,

@@ -1,6 +1,5 @@
 // The library build uses these instead of the global clocks and timers. They are captured at load time, so a test that
 // installs fake timers later does not freeze the cluster, whose members would otherwise never answer.
-import './real-timer-promises.ts';
 
 const { Date, clearImmediate, clearInterval, clearTimeout, queueMicrotask, setImmediate, setInterval, setTimeout } =
   globalThis;
