@@ -27,10 +27,10 @@ async function validate(words: readonly string[]): Promise<string> {
   const root = TreeCommand.program(tool);
   const parsed = await root.select(argv);
   const command = root.selected.definition;
-  if (command === undefined && values['version'] !== true) throw new Error(`no such command: ${argv.join(' ')}`);
+  if (command === undefined && parsed.flags['version'] !== true) throw new Error(`no such command: ${argv.join(' ')}`);
   if (command !== undefined) {
     const options = await command.options(parsed.flags, argumentsOf(parsed));
-    const format = formatOf(String(values['writeOut']), command.metrics !== undefined);
+    const format = formatOf(String(parsed.flags['writeOut']), command.metrics !== undefined);
     if (format !== 'prometheus')
       await createPrinter(fakeRun(), { format, hex: false }, command.prints?.(options) ?? []);
   }
