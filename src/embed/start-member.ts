@@ -1,9 +1,8 @@
 import type { LogEvent } from '../base/log-event.ts';
 import type { ClientOptions, Cluster, ClusterMember, EmbeddedMember } from './api.ts';
-import type { MemberOptions } from './options.ts';
+import { type MemberOptions, StartError } from './options.ts';
 import { loadEtcd3 } from './client/load-etcd3.ts';
 import { launch } from './launch.ts';
-import { StartError } from './options.ts';
 
 /**
  * Starts a cluster with a single member. With a `dataDir`, it can be started again from there after `stop`; otherwise

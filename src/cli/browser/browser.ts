@@ -1,5 +1,5 @@
 import { type AdviceText } from '../io/adviser.ts';
-import { type FileSystem, sleep } from '../../base/index.ts';
+import { counted, type FileSystem, sleep, whenAborted } from '../../base/index.ts';
 import type { EncryptionConfig } from '../../ecosystem/kubernetes/index.ts';
 import { Activity, type Change } from './activity.ts';
 import { findFirstLevel, type FirstLevel } from './first-level.ts';
@@ -100,7 +100,7 @@ class Browser implements Host {
     this.#watchedPrefix = watchedPrefix;
     this.#view = new LevelView(this, prefix, '', watchedPrefix);
     if (keysOutside > 0) {
-      const keys = keysOutside === 1 ? '1 key is' : `${keysOutside} keys are`;
+      const keys = counted(keysOutside, 'key is', 'keys are');
       this.#notice = span(`${keys} outside this prefix. Press ← to go up.`, 'dim');
     }
     this.#terminal = openTerminal(hasColor, {
@@ -118,9 +118,7 @@ class Browser implements Host {
       signal.throwIfAborted();
       this.#show(this.#view).load();
       if (this.source.cluster) void this.#monitor(this.source.cluster);
-      await new Promise((resolve) => {
-        for (const end of [signal, this.#ended.signal]) end.addEventListener('abort', resolve);
-      });
+      await Promise.race([signal, this.#ended.signal].map(whenAborted));
     } finally {
       this.#ended.abort();
       clearTimeout(this.#frame);

@@ -1,5 +1,4 @@
-import type { AnyCommand } from '../program/command.ts';
-import { defineCommand } from '../program/command.ts';
+import { type AnyCommand, defineCommand } from '../program/command.ts';
 import type { CommandNode } from '../program/command-node.ts';
 import { optionsText } from '../program/help/help.ts';
 import { wrappingWidth } from '../io/audience.ts';

@@ -1,7 +1,6 @@
 import { bool } from '../flags/index.ts';
 import type { Run } from '../io/run.ts';
-import type { AnyCommand } from '../program/command.ts';
-import { defineCommand } from '../program/command.ts';
+import { type AnyCommand, defineCommand } from '../program/command.ts';
 import { apiVersion, commit, release, version } from '../version.ts';
 
 /** The version follows etcd's, so many builds share it. These details identify the exact build. */

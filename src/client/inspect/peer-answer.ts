@@ -2,7 +2,7 @@
  * Finds out what answers at a peer URL. A member serves its peer port even without a quorum, and requires no login
  * there.
  */
-import { asError } from '../../base/index.ts';
+import { asError, attempt } from '../../base/index.ts';
 import { type JsonValue, parseJson } from '../../base/parse-json.ts';
 import type { Member } from '../../protocol/wire/index.ts';
 import type { Reach } from '../config.ts';
@@ -106,13 +106,7 @@ function memberOf(value: JsonValue): Member[] {
 const textsOf = (value: JsonValue | undefined): string[] =>
   Array.isArray(value) ? value.filter((each) => typeof each === 'string') : [];
 
-function jsonOf(text: string): JsonValue | undefined {
-  try {
-    return parseJson(text);
-  } catch {
-    return undefined;
-  }
-}
+const jsonOf = (text: string): JsonValue | undefined => attempt(() => parseJson(text));
 
 /** How far a member's clock is ahead of this machine's clock. The measurement may be wrong by up to `uncertaintyMs`. */
 export interface ClockOffset {

@@ -124,11 +124,8 @@ class SpooledKeyValues extends PackedKeyValues {
   }
 
   override *parts(): Generator<PackedKeyValues, undefined> {
-    try {
-      for (const part of this.#firstIndexes.keys()) yield this.#part(part);
-    } finally {
-      this.#spool.close();
-    }
+    using _spool = this.#spool;
+    for (const part of this.#firstIndexes.keys()) yield this.#part(part);
   }
 
   #part(part: number): PackedKeyValues {

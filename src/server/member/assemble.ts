@@ -1,7 +1,6 @@
 import { adviceText } from '../../base/advice/render.ts';
-import { asError, etcdutl } from '../../base/index.ts';
+import { asError, etcdutl, type LogSink } from '../../base/index.ts';
 import { openTokenProvider } from '../auth/index.ts';
-import type { LogSink } from '../../base/index.ts';
 import { Metrics } from '../metrics/index.ts';
 import { EMPTY_CONF_STATE, RaftNode } from '../raft/index.ts';
 import { etcdErrors } from '../../protocol/wire/etcd-error.ts';

@@ -1,7 +1,6 @@
 import type { Journal } from '../backend/index.ts';
-import type { KeySpace } from './key-space.ts';
+import { type KeySpace, LATEST } from './key-space.ts';
 import { encodeRevisionKey } from '../../storage/schema/index.ts';
-import { LATEST } from './key-space.ts';
 import type { ReadView } from './read-view.ts';
 import type { LeaseBook } from './types.ts';
 

@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { messageOf } from '../../base/index.ts';
+import { messageOf, onRelease } from '../../base/index.ts';
 import type { Message } from '../raft/index.ts';
 import { decodeMessage } from './codec/raft-message.ts';
 import { MessageStreamDecoder } from './codec/message-stream.ts';
@@ -145,14 +145,11 @@ async function takeSnapshot(host: Host, request: IncomingMessage, response: Serv
 async function* snapshotBody({ clock, snapshotTimeoutMs }: Host, request: IncomingMessage): AsyncGenerator<Buffer> {
   const giveUp = (): void => void request.destroy(new PeerError('unreachable', 'the connection timed out'));
   let cancel = clock.after(snapshotTimeoutMs, giveUp);
-  try {
-    for await (const piece of request) {
-      cancel();
-      yield piece;
-      cancel = clock.after(snapshotTimeoutMs, giveUp);
-    }
-  } finally {
+  using _timer = onRelease(() => cancel());
+  for await (const piece of request) {
     cancel();
+    yield piece;
+    cancel = clock.after(snapshotTimeoutMs, giveUp);
   }
 }
 

@@ -1,4 +1,4 @@
-import { type Clock, secondsSince } from '../../base/index.ts';
+import { type Clock, onRelease, secondsSince } from '../../base/index.ts';
 import { formatId } from '../../base/etcd/member-ids.ts';
 import type { Metrics } from '../metrics/index.ts';
 
@@ -42,6 +42,7 @@ export class PeerMetrics {
   async sendingSnapshot(bytes: number, clock: Clock, send: () => Promise<void>): Promise<void> {
     const [metrics, to, sinceMs] = [this.#metrics, this.#remote, clock.nowMs()];
     metrics.add('etcd_network_snapshot_send_inflights_total', 1, to);
+    using _inFlight = onRelease(() => metrics.add('etcd_network_snapshot_send_inflights_total', -1, to));
     try {
       await send();
       this.sent(bytes);
@@ -51,14 +52,13 @@ export class PeerMetrics {
       this.notSent();
       metrics.add('etcd_network_snapshot_send_failures', 1, to);
       throw error;
-    } finally {
-      metrics.add('etcd_network_snapshot_send_inflights_total', -1, to);
     }
   }
 
   async receivingSnapshot(clock: Clock, receive: () => Promise<void>): Promise<void> {
     const [metrics, from, sinceMs] = [this.#metrics, this.#remote, clock.nowMs()];
     metrics.add('etcd_network_snapshot_receive_inflights_total', 1, from);
+    using _inFlight = onRelease(() => metrics.add('etcd_network_snapshot_receive_inflights_total', -1, from));
     try {
       await receive();
       metrics.add('etcd_network_snapshot_receive_success', 1, from);
@@ -66,8 +66,6 @@ export class PeerMetrics {
     } catch (error) {
       metrics.add('etcd_network_snapshot_receive_failures', 1, from);
       throw error;
-    } finally {
-      metrics.add('etcd_network_snapshot_receive_inflights_total', -1, from);
     }
   }
 }

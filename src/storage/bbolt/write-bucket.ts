@@ -1,3 +1,4 @@
+import { latin1 } from '../../base/index.ts';
 import { type BucketHeader, bytesOf, decodeBucketHeader } from './bucket.ts';
 import { checkSizes } from './bulk-builder.ts';
 import { BboltError, corruptPage } from './errors.ts';
@@ -53,7 +54,7 @@ export class WriteBucket {
   /** Returns the nested bucket with this name; undefined if it does not exist. */
   bucket(name: Uint8Array | string): WriteBucket | undefined {
     const bytes = bytesOf(name);
-    const known = this.#open.get(keyOf(bytes));
+    const known = this.#open.get(latin1(bytes));
     if (known) return known;
     const element = this.#tree.find(bytes);
     if (!element || element.flags !== BUCKET_ELEMENT_FLAG) return undefined;
@@ -84,7 +85,7 @@ export class WriteBucket {
     if (element.value.length > 0) {
       freeTree(this.#context.reader, decodeBucketHeader(element.value).root, this.#context.pages);
     }
-    this.#open.delete(keyOf(bytes));
+    this.#open.delete(latin1(bytes));
     this.#tree.delete(bytes);
   }
 
@@ -118,13 +119,9 @@ export class WriteBucket {
   }
 
   #remember(name: Uint8Array, bucket: WriteBucket): WriteBucket {
-    this.#open.set(keyOf(name), bucket);
+    this.#open.set(latin1(name), bucket);
     return bucket;
   }
-}
-
-function keyOf(name: Uint8Array): string {
-  return Buffer.from(name).toString('latin1');
 }
 
 /** Frees all pages of a tree and of its nested buckets. @throws BboltError `corrupt` */

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { FileError, type FileSystem } from '../../base/index.ts';
+import { FileError, type FileSystem, ifReadable } from '../../base/index.ts';
 
 /** The paths in a member's data directory. */
 export interface DataDirPaths {
@@ -30,10 +30,5 @@ export function existingDataDir(files: FileSystem, dataDir: string, walDir?: str
 /** Whether a directory exists and is not empty, or cannot be read. */
 export function isOccupied(files: FileSystem, directory: string): boolean {
   if (!files.stat(directory)) return false;
-  try {
-    return files.list(directory).length > 0;
-  } catch (error) {
-    if (error instanceof FileError) return true;
-    throw error;
-  }
+  return ifReadable(() => files.list(directory).length > 0) ?? true;
 }

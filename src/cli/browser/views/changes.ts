@@ -1,4 +1,4 @@
-import { type Advice, childController, etcdctl, printable } from '../../../base/index.ts';
+import { type Advice, childController, counted, etcdctl, printable } from '../../../base/index.ts';
 import type { WatchSpec } from '../../../client/index.ts';
 import { decoderForAny } from '../../../ecosystem/kubernetes/index.ts';
 import { describeWrite } from '../../../operations/write-counts/index.ts';
@@ -80,7 +80,7 @@ export class ChangesView extends ChangeListView<Change> {
     const ranking = this.#log.ranking(this.#groupingOptions);
     const { puts, deletes, unchanged } = ranking.total;
     const writes = puts + deletes;
-    const summary = `${writes} ${writes === 1 ? 'write' : 'writes'} since ${timeOf(sinceMs)}, ${(writes / seconds).toFixed(1)} writes/s`;
+    const summary = `${counted(writes, 'write')} since ${timeOf(sinceMs)}, ${(writes / seconds).toFixed(1)} writes/s`;
     const remarks = this.#restartReason ? [[span(`Counting again: ${this.#restartReason}`, 'yellow')]] : [];
     const head = [
       [span(summary + (unchanged > 0 ? `, ${unchanged} of them unchanged` : ''))],

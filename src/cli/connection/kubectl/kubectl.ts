@@ -97,10 +97,7 @@ export class Kubectl {
 
   /** Resolves once a local port is forwarded to a pod. @throws {KubectlError} */
   async forward(pod: string, port: number): Promise<Forward> {
-    let onListening: (port: number) => void;
-    const listening = new Promise<number>((resolve) => {
-      onListening = resolve;
-    });
+    const { promise: listening, resolve: onListening } = Promise.withResolvers<number>();
     let head: string | undefined = '';
     const running = this.#start(['port-forward', '--address=127.0.0.1', `pod/${pod}`, `:${port}`], (chunk) => {
       if (head === undefined) return;
@@ -172,10 +169,7 @@ export class Kubectl {
 }
 
 function observe(child: ChildProcess, onOutput: (chunk: Buffer) => void): Running {
-  let end: (error: KubectlError | undefined) => void;
-  const ended = new Promise<KubectlError | undefined>((resolve) => {
-    end = resolve;
-  });
+  const { promise: ended, resolve: end } = Promise.withResolvers<KubectlError | undefined>();
   const stop = (reason: string): void => {
     end(new KubectlError(reason));
     child.kill();

@@ -3,8 +3,7 @@ import type { EndpointFailure, EndpointStatus } from '../endpoints.ts';
 import type { PrinterOptions } from '../options.ts';
 import type { Printer } from '../printer.ts';
 import { tookText } from '../rows.ts';
-import { statusRows } from '../status-columns.ts';
-import { hasQuota, hasSizeInUse } from '../status-columns.ts';
+import { hasQuota, hasSizeInUse, statusRows } from '../status-columns.ts';
 import { alarmTypeName } from '../text.ts';
 import { type Page, printPage } from './page.ts';
 

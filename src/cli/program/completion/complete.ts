@@ -1,3 +1,4 @@
+import { attempt } from '../../../base/index.ts';
 import { ContextStore } from '../../connection/contexts/index.ts';
 import type { CommandNode } from '../command-node.ts';
 import type { CompletionSource } from '../command.ts';
@@ -131,11 +132,8 @@ async function aliasOf({ env }: Io) {
 }
 
 function contextNames(io: Io): readonly string[] {
-  try {
-    return new ContextStore(io).names();
-  } catch {
-    return []; // Without contexts there is nothing to complete.
-  }
+  // Without contexts there is nothing to complete.
+  return attempt(() => new ContextStore(io).names()) ?? [];
 }
 
 /** Finds the flag whose value is being typed: `--order x`, `-w x` or `--order=x`. */

@@ -1,7 +1,6 @@
 import { compareBytes, equalBytes } from '../../../base/index.ts';
 import type { Database } from '../../../storage/bbolt/index.ts';
-import type { LiveKey, LiveKeysOptions } from './live-keys.ts';
-import { liveKeys } from './live-keys.ts';
+import { type LiveKey, liveKeys, type LiveKeysOptions } from './live-keys.ts';
 
 /** A key that differs between two databases. */
 export interface KeyChange {

@@ -1,6 +1,6 @@
 /** Detects malformed certificates that OpenSSL accepts but Go's x509.ParseCertificate rejects. */
 import { parseGoUrl } from '../../../base/go/url.ts';
-import type { DerElement } from '../../../base/index.ts';
+import { attempt, type DerElement } from '../../../base/index.ts';
 import {
   type Certificate,
   children,
@@ -87,11 +87,7 @@ function isValidName(name: DerElement): boolean {
   if (tag === Tag.IpAddress) return content.length === 4 || content.length === 16;
   if (!NAME_KINDS.has(tag)) return true;
   if (content.some((byte) => byte > 0x7f)) return false;
-  try {
-    return tag !== Tag.Uri || isDomain(parseGoUrl(textOf(name)).host);
-  } catch {
-    return false;
-  }
+  return attempt(() => tag !== Tag.Uri || isDomain(parseGoUrl(textOf(name)).host)) ?? false;
 }
 
 /** DER allows only one encoding of true, and a path length must not be negative. */

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Readable, Writable } from 'node:stream';
+import { onRelease } from '../../../base/index.ts';
 import type { PlainRequest } from '../../../protocol/grpc/server/index.ts';
 import type { GatewayReply, GatewayRequest } from './gateway.ts';
 
@@ -53,11 +54,8 @@ export function fromHttp2(request: PlainRequest): [GatewayRequest, GatewayReply]
  * that is not read is discarded. Otherwise the server would notice neither the next request nor the end of the connection.
  */
 async function* kept(body: Readable): AsyncGenerator<Uint8Array> {
-  try {
-    yield* body.iterator({ destroyOnReturn: false });
-  } finally {
-    body.resume();
-  }
+  using _body = onRelease(() => body.resume());
+  yield* body.iterator({ destroyOnReturn: false });
 }
 
 /** Writes, and waits until the target can take more data or is closed. */

@@ -1,4 +1,4 @@
-import { type CancelSignal, type Clock, encodeUint64, isError } from '../../../base/index.ts';
+import { type CancelSignal, type Clock, encodeUint64, isError, latin1 } from '../../../base/index.ts';
 import type { Metrics } from '../../metrics/index.ts';
 import type { ReadState } from '../../raft/index.ts';
 import { etcdErrors } from '../../../protocol/wire/etcd-error.ts';
@@ -97,7 +97,7 @@ export class ReadIndex {
 
   answered(states: readonly ReadState[]): void {
     const round = this.#round;
-    const state = round && states.findLast(({ context }) => round.ids.has(keyOf(context)));
+    const state = round && states.findLast(({ context }) => round.ids.has(latin1(context)));
     if (round && !state) this.#deps.metrics.add('etcd_server_slow_read_indexes_total');
     if (!round || !state) return;
     this.#end(round);
@@ -161,7 +161,7 @@ export class ReadIndex {
     round.cancelRetry();
     round.cancelRetry = this.#deps.clock.after(RETRY_MS, () => this.#ask(round));
     const context = encodeUint64(this.#deps.nextId());
-    round.ids.add(keyOf(context));
+    round.ids.add(latin1(context));
     this.#deps.ask(context);
   }
 
@@ -190,5 +190,3 @@ export class ReadIndex {
     this.#round = undefined;
   }
 }
-
-const keyOf = (context: Uint8Array): string => Buffer.from(context).toString('latin1');

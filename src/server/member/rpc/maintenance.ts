@@ -1,4 +1,4 @@
-import { type CancelSignal, secondsSince } from '../../../base/index.ts';
+import { type CancelSignal, onRelease, secondsSince } from '../../../base/index.ts';
 import { etcdErrors } from '../../../protocol/wire/etcd-error.ts';
 import {
   type AlarmMember,
@@ -144,9 +144,6 @@ export async function moveLeader(
 }
 
 async function* thenDo<T>(items: AsyncIterable<T>, afterwards: () => void): AsyncGenerator<T, void, void> {
-  try {
-    yield* items;
-  } finally {
-    afterwards();
-  }
+  using _end = onRelease(afterwards);
+  yield* items;
 }

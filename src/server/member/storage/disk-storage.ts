@@ -192,11 +192,8 @@ export class DiskStorage implements MemberStorage {
   }
 
   async #closeLog(): Promise<void> {
-    try {
-      await this.logStore.close();
-    } finally {
-      this.#logLock?.release();
-    }
+    using _lock = this.#logLock;
+    await this.logStore.close();
   }
 
   /**
