@@ -38,3 +38,6 @@ export const warningsIn = (calls: readonly (readonly [Message])[]): (string | st
     if (kind !== 'warning') throw new Error(`a ${kind} was reported as a warning`);
     return details === undefined ? [textOf(text)] : [textOf(text), details.map(textOf)];
   });
+
+/** Matches a warning by its text, which may be a matcher too. */
+export const warningOf = (text: unknown): unknown => ({ kind: 'warning', text });

@@ -5,9 +5,9 @@ import { type File, FileError } from '../../../src/base/index.ts';
 
 /**
  * `once`: only that call fails. `for good`: that call keeps failing on that file. `killed`: all later calls fail.
- * `with closes`: that call fails, and every later close reports an error too, as on NFS.
+ * `with close`: that call fails, and the close of its file reports an error too, as on NFS.
  */
-export type FileFault = 'once' | 'for good' | 'killed' | 'with closes';
+export type FileFault = 'once' | 'for good' | 'killed' | 'with close';
 
 const REASON = 'input/output error';
 
@@ -22,6 +22,7 @@ export async function withFailingCall<Result>(
     const repeats = fault === 'killed' || (fault === 'for good' && calls[index] === calls[at]);
     if (index === at || (index > at && repeats)) throw new FileError(operation, path, 'EIO', REASON);
   };
+  let failedFile: File | undefined;
   const failing = (file: File): File =>
     new Proxy(file, {
       get(target, key) {
@@ -30,9 +31,10 @@ export async function withFailingCall<Result>(
         if (typeof value !== 'function') return value;
         const call = (...args: unknown[]): unknown => {
           // A failed close would leak the descriptor into the next test.
+          if (name !== 'close' && calls.length === at) failedFile = file;
           if (name !== 'close') step(name, file.path);
           const result = value.apply(target, args);
-          if (name === 'close' && fault === 'with closes' && calls.length > at)
+          if (name === 'close' && fault === 'with close' && file === failedFile)
             throw new FileError(name, file.path, 'EIO', REASON);
           return result;
         };

@@ -2,6 +2,7 @@
 import { utimesSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { findInstallation, findLocalMember, givenValueOf } from '../../../../src/host/machine/index.ts';
+import { warningOf } from '../../../support/advice.ts';
 import { bitnami } from '../../../support/host/bitnami-container.ts';
 import { runOffline } from '../../../support/cli.ts';
 import { type Changes, DockerHost, STOPPED } from '../../../support/host/docker-host.ts';
@@ -28,7 +29,7 @@ describe("Bitnami's image", () => {
     const { host, installed, find } = hostWith(bitnami(['ETCD_DATA_DIR=/store/data'], MOUNTS), {});
     expect(installed().main?.dataDir).toBe(host.at('/srv/usual/data'));
     expect(installed().main?.definition.dataDirDoubt).toBeUndefined();
-    expect(find().warnings).toEqual([expect.stringContaining('ETCD_DATA_DIR=/store/data has no effect')]);
+    expect(find().warnings).toEqual([warningOf(expect.stringContaining('ETCD_DATA_DIR=/store/data has no effect'))]);
   });
 
   it.each([

@@ -5,7 +5,7 @@ import { adviceFor } from '../../../../src/host/machine/member/advice.ts';
 import { upgradeRequest } from '../../../../src/cli/command-parts/upgrade/facts.ts';
 import { findLocalMember } from '../../../../src/host/machine/member/local-member.ts';
 import { assessUpgrade } from '../../../../src/ecosystem/upgrade/index.ts';
-import { textOf } from '../../../support/advice.ts';
+import { textOf, warningOf } from '../../../support/advice.ts';
 import { asArgs, DEBIAN_UNIT, manifest, nodeLayouts } from '../../../support/host/node-layouts.ts';
 import { NodeRoot } from '../../../support/host/node-root.ts';
 import { connect, edit, MANIFEST, node, ports } from '../../../support/host/local-node.ts';
@@ -76,7 +76,7 @@ describe('a member that runs', () => {
     utimesSync(root.at('/c.yml'), 1999, 1999);
     expect(find(root).warnings).toEqual([]);
     utimesSync(root.at('/c.yml'), 2010, 2010);
-    expect(find(root).warnings).toEqual([expect.stringContaining('c.yml was changed after etcd started')]);
+    expect(find(root).warnings).toEqual([warningOf(expect.stringContaining('c.yml was changed after etcd started'))]);
   });
 
   it('--local reaches a running member even if its manifest is broken', async () => {

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { updateFile } from '../../../../src/storage/bbolt/index.ts';
 import { encodeUint64 } from '../../../../src/base/index.ts';
 import { AlarmRequest_AlarmAction, AlarmType, Compare_CompareTarget } from '../../../../src/protocol/wire/index.ts';
+import { warningOf } from '../../../support/advice.ts';
 import { DB, ENABLE_AUTH, Log, put, type Request, run } from '../../../support/offline/rescue-fixture.ts';
 import { update } from './partial-log.ts';
 
@@ -120,7 +121,7 @@ describe('a log of an older release', () => {
     const files = logOf(5, [...start, DELETE]).files();
     files.put(DB, await logOf(5, [...start, asRoot(DELETE)]).database());
     files.put('/backup.db', await logOf(5, []).database());
-    const warnings = expect.arrayContaining([expect.stringMatching(/was not used.*denied during an alarm/)]);
+    const warnings = expect.arrayContaining([warningOf(expect.stringMatching(/was not used.*denied during an alarm/))]);
     expect(await run(files, { base: '/backup.db' })).toMatchObject({ database: DB, keys: 0, warnings });
   });
 

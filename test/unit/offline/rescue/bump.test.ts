@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { restore } from '../../../../src/offline/snapshot/index.ts';
 import { Compare_CompareTarget } from '../../../../src/protocol/wire/index.ts';
+import { warningOf } from '../../../support/advice.ts';
 import type { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { DB, Log, put, type Request, run } from '../../../support/offline/rescue-fixture.ts';
 
@@ -92,7 +93,9 @@ describe('salvage with the backup that was restored with --bump-revision', () =>
     files.removeTree('/data/member/wal');
     expect(await run(files, { base: '/backup.db' })).toMatchObject({
       database: DB,
-      warnings: expect.arrayContaining([expect.stringMatching(/^\/backup.db was not used.*there is no log/)]),
+      warnings: expect.arrayContaining([
+        warningOf(expect.stringMatching(/^\/backup.db was not used.*there is no log/)),
+      ]),
     });
   });
 

@@ -5,7 +5,7 @@ import { compact, type CompactOptions, inspectDataDirs } from '../../../../src/o
 import { AlarmType } from '../../../../src/protocol/wire/index.ts';
 import { openDatabase, updateFile } from '../../../../src/storage/bbolt/index.ts';
 import { EMPTY_SNAPSHOT, readLog } from '../../../../src/storage/wal/index.ts';
-import { textOf } from '../../../support/advice.ts';
+import { textOf, warningOf } from '../../../support/advice.ts';
 import type { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { Random } from '../../../support/random.ts';
 import {
@@ -106,7 +106,7 @@ describe('compact', () => {
     const full = () => filesOf(new Log().add(put('a', 'x'.repeat(200_000)), alarm(AlarmType.NOSPACE)).commit());
     expect(await compactIn(await full(), { quotaBytes: 200_000 })).toMatchObject({
       isAboveQuota: true,
-      warnings: [expect.stringContaining('fills the quota of 200 kB')],
+      warnings: [warningOf(expect.stringContaining('fills the quota of 200 kB'))],
     });
     expect(await compactIn(await full(), { quotaBytes: 900_000 })).toMatchObject({ isAboveQuota: false, warnings: [] });
     expect((await compactIn(await full())).warnings.map(textOf).join()).toContain('NOSPACE may soon be raised again');
@@ -232,6 +232,6 @@ describe('compact changes nothing', () => {
     const writes = (): void => files.put(WAL, fullLog().add(del('a')).bytes());
     await expect(forced(writes)).rejects.toMatchObject({ reason: 'running' });
     expect(contentOf(files).slice(0, 2)).toEqual([['db'], database]);
-    expect((await forced(() => undefined)).warnings[0]).toContain('a running etcd may go unnoticed');
+    expect((await forced(() => undefined)).warnings[0]?.text).toContain('a running etcd may go unnoticed');
   });
 });

@@ -6,6 +6,7 @@ import { readStoredIdentity, readStoredMembers } from '../../../../src/offline/r
 import { openDatabase, update, type WriteBucket } from '../../../../src/storage/bbolt/index.ts';
 import { dataDirPaths, segmentFileName } from '../../../../src/storage/schema/index.ts';
 import { writeSnapFile } from '../../../../src/storage/wal/index.ts';
+import { warningOf } from '../../../support/advice.ts';
 import { utf8 } from '../../../support/bytes.ts';
 import { runOffline } from '../../../support/cli.ts';
 import type { MemoryFiles } from '../../../support/fakes/memory-files.ts';
@@ -48,7 +49,9 @@ describe('inspect and salvage', () => {
       expect(await inspect(files)).toMatchObject({ starts: 'yes', release: NEWEST_FILES, laterRelease: series });
       expect(await run(files)).toMatchObject({
         verdict: 'exact',
-        warnings: [expect.stringContaining(`written by etcd ${series}, but checked for etcd ${NEWEST_FILES}`)],
+        warnings: [
+          warningOf(expect.stringContaining(`written by etcd ${series}, but checked for etcd ${NEWEST_FILES}`)),
+        ],
       });
     },
   );
@@ -157,7 +160,7 @@ describe('backups', () => {
     const first = await bench.save(snapshotOf(LATER, 'key'), 1);
     expect(await bench.save(snapshotOf(LATER, 'key'), 1)).toMatchObject({
       removed: [first.path],
-      warnings: [expect.stringMatching(note)],
+      warnings: [warningOf(expect.stringMatching(note))],
     });
     expect(await verify(snapshotOf(LATER, 'key'))).toMatchObject({ code: 0, err: expect.stringMatching(note) });
   });
@@ -166,7 +169,7 @@ describe('backups', () => {
     const bench = new BackupBench();
     await bench.save(snapshotOf(LATER, 'key'), 1);
     const { removed, warnings } = await bench.save(snapshotOf(LATER, 'record'), 1);
-    expect([removed, bench.names().length, warnings[0]]).toEqual([[], 2, expect.stringContaining('was kept')]);
+    expect([removed, bench.names().length, warnings[0]?.text]).toEqual([[], 2, expect.stringContaining('was kept')]);
     const { code, out, err } = await verify(snapshotOf(LATER, 'record'));
     expect([code, out.split(':')[0], err.includes('damaged')]).toEqual([1, 'unchecked', false]);
   });

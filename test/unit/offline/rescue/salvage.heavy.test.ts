@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { FileError } from '../../../../src/base/index.ts';
 import { salvage } from '../../../../src/offline/rescue/index.ts';
 import { Input } from '../../../../src/offline/rescue/input.ts';
-import { textOf } from '../../../support/advice.ts';
+import { textOf, warningOf } from '../../../support/advice.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import {
   corrupt,
@@ -204,7 +204,7 @@ describe('the entries that salvage applies', () => {
       doubts: [
         { message: expect.stringContaining('follow a gap'), revisions: [{ from: 3n }], keys: [Buffer.from('c')] },
       ],
-      warnings: [expect.stringContaining('authentication is OFF')],
+      warnings: [warningOf(expect.stringContaining('authentication is OFF'))],
     });
   });
 
@@ -246,7 +246,9 @@ describe('authentication after salvage', () => {
 
   it('salvage warns that authentication is off in its result if --to-rev is earlier than auth enable', async () => {
     const { warnings } = await run(secured().files(), { toRevision: 3n });
-    expect(warnings).toEqual(['authentication is OFF in the result: an entry that was not applied turns it on']);
+    expect(warnings).toEqual([
+      warningOf('authentication is OFF in the result: an entry that was not applied turns it on'),
+    ]);
   });
 
   it("salvage keeps authentication on if the database's authEnabled record is damaged", async () => {
@@ -260,8 +262,8 @@ describe('authentication after salvage', () => {
     corrupt(files, DB, 'root');
     await expect(run(files, { source: alone(files) })).rejects.toMatchObject({ reason: 'auth' });
     const warnings = [
-      'authentication is OFF in the result: --disable-auth was given',
-      expect.stringContaining('no log was found'),
+      warningOf('authentication is OFF in the result: --disable-auth was given'),
+      warningOf(expect.stringContaining('no log was found')),
     ];
     expect(await run(files, { source: alone(files), disableAuth: true })).toMatchObject({
       isAuthEnabled: false,

@@ -8,7 +8,7 @@ import {
   type RestoredMember,
   restoreMember,
 } from '../../../../src/offline/snapshot/index.ts';
-import { printedAs } from '../../../support/advice.ts';
+import { printedAs, warningOf } from '../../../support/advice.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { MEMBERS, snapshotOf } from './sample-members.ts';
 import { contentOf } from './sample-snapshot.ts';
@@ -119,7 +119,7 @@ describe('a member that is in the way', () => {
     files.put('/logs/wal/0.tmp', old);
     expect((await restore('m1', { replace: true, walDir: `${DATA}/member/wal/` })).warnings).toEqual([]);
     expect((await restore('m1', { replace: true, walDir: '/logs/wal/' })).warnings).toEqual([
-      'the old member had no log in "/logs/wal/": etcd must be started with exactly this --wal-dir',
+      warningOf('the old member had no log in "/logs/wal/": etcd must be started with exactly this --wal-dir'),
     ]);
     expect(files.list('/logs')).toEqual(['wal', 'wal.old-20261217T193001Z']);
     expect((await onHost('m1', { walDir: '/logs/new' })).warnings).toEqual([]);
@@ -244,7 +244,7 @@ describe('a member that is in the way', () => {
     files = killed ?? files;
     files.put(SNAPSHOT, snapshotOf(MEMBERS));
     expect((await restore('m1', { replace: true })).warnings).toEqual([
-      `an earlier restore was killed here: the member from before that restore is in "${OLD}/member"`,
+      warningOf(`an earlier restore was killed here: the member from before that restore is in "${OLD}/member"`),
     ]);
     expect(files.bytes(`${OLD}/member/wal/1.wal`)).toEqual(old);
   });

@@ -5,6 +5,7 @@ import {
   type RestoredMember,
   restoreMember,
 } from '../../../../src/offline/snapshot/index.ts';
+import { warningOf } from '../../../support/advice.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { contentOf, databaseBytes, revisionKey, SAMPLE, uint64, withDigest } from './sample-snapshot.ts';
 
@@ -82,7 +83,7 @@ describe('the revision of a restored member', () => {
       expect(await restore('m1', auto)).toMatchObject({
         oldRevision: BigInt(revision),
         revisionNow: BigInt(steps * 1e9 + 9),
-        warnings: steps === 1 ? [] : [warning],
+        warnings: steps === 1 ? [] : [warningOf(warning)],
       });
       expect(contentOf(files, DATABASE).meta?.scheduledCompactRev).toBe(revisionKey(steps * 1e9 + 9));
     },
@@ -138,7 +139,9 @@ describe('the revision of a restored member', () => {
   it('a restore lowers the revision only on request, and warns about it', async () => {
     oldMember(20);
     expect((await restore('m1', { replace: true, bumpRevision: 10n })).warnings).toEqual([
-      'the revision goes back from 20 to 19: restart all clients that watch, or restore with --bump-revision=1000000000 on every host',
+      warningOf(
+        'the revision goes back from 20 to 19: restart all clients that watch, or restore with --bump-revision=1000000000 on every host',
+      ),
     ]);
     expect((await restore('m1', auto)).revisionNow).toBe(1_000_000_009n);
     oldMember(20);

@@ -7,6 +7,7 @@ import { checkBackups } from '../../../../src/operations/backup/check/index.ts';
 import { listBackups } from '../../../../src/operations/backup/index.ts';
 import { LeaseRecord } from '../../../../src/protocol/wire/disk.ts';
 import { Checker } from '../../../../src/storage/bbolt/index.ts';
+import { warningOf } from '../../../support/advice.ts';
 import { runOffline } from '../../../support/cli.ts';
 import { useScratch } from '../../../support/offline/scratch.ts';
 import { BackupBench, snapshotAfter } from './bench.ts';
@@ -83,5 +84,7 @@ it('a bug in the comparison with an earlier backup keeps that backup, and starts
   };
   const { warnings } = await bench.save('a=1 a=2', 1);
   expect(bench.names()).toEqual(['r2', 'r3']);
-  expect(warnings).toEqual([`${earlier.path}: ${BUG_TEXT}: it was not removed, and does not count as a backup`]);
+  expect(warnings).toEqual([
+    warningOf(`${earlier.path}: ${BUG_TEXT}: it was not removed, and does not count as a backup`),
+  ]);
 });

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { beforeEach, expect, it } from 'vitest';
 import { listBackups } from '../../../../src/operations/backup/index.ts';
+import { warningOf } from '../../../support/advice.ts';
 import { MIB, withRoom } from '../../../support/fakes/temporary-space.ts';
 import { Random } from '../../../support/random.ts';
 import { BackupBench, diskWith, flipped, snapshotAfter } from './bench.ts';
@@ -60,7 +61,7 @@ it.each([
   expect(list.map(({ problem }) => problem)).toEqual([expect.stringMatching(/^damaged/), '']);
   expect(await bench.save('a=1 a=2 a=3', 1)).toMatchObject({
     removed: [first.path],
-    warnings: [expect.stringContaining(`${path} is damaged`)],
+    warnings: [warningOf(expect.stringContaining(`${path} is damaged`))],
   });
 });
 

@@ -4,6 +4,7 @@ import { downloadCurrent } from '../../../../src/operations/backup/current-snaps
 import { PartFile } from '../../../../src/operations/backup/part-file.ts';
 import { receiveInto } from '../../../../src/operations/backup/receive.ts';
 import type { SourceMember } from '../../../../src/operations/cluster/index.ts';
+import { warningOf } from '../../../support/advice.ts';
 import { fakeClient, stream } from '../../../support/fakes/fake-client.ts';
 import { BackupBench, snapshotAfter } from './bench.ts';
 
@@ -15,7 +16,7 @@ beforeEach(async () => {
 const downloads = (): number => bench.client.requests('maintenance.snapshot').length;
 const nothingRemoved = (reason: string) => ({
   removed: [],
-  warnings: [expect.stringContaining(reason), 'no older snapshot was removed'],
+  warnings: [warningOf(expect.stringContaining(reason)), warningOf('no older snapshot was removed')],
 });
 
 it("snapshot save downloads again while the snapshot is behind the cluster's revision", async () => {
@@ -29,7 +30,10 @@ it("if every download is behind the cluster's revision, snapshot save keeps the 
   bench.revision = 4n;
   await expect(bench.save('a=1 a=2', 1)).rejects.toMatchObject({
     reason: 'outdated',
-    saved: { isCurrent: false, warnings: [expect.stringContaining('it has revision 3, but the cluster had 4')] },
+    saved: {
+      isCurrent: false,
+      warnings: [warningOf(expect.stringContaining('it has revision 3, but the cluster had 4'))],
+    },
   });
   expect([downloads(), bench.names()]).toEqual([6, ['r2', 'r3']]);
 });
@@ -88,7 +92,7 @@ it('snapshot save removes no backup during a CORRUPT alarm on etcd 3.3', async (
   Object.assign(bench, { version: '3.3.15', alarms: [{ memberID: 9n, alarm: 2 }] });
   await expect(bench.save('a=1 a=2', 1)).rejects.toMatchObject({
     reason: 'outdated',
-    saved: { removed: [], warnings: [expect.stringContaining('CORRUPT alarm')] },
+    saved: { removed: [], warnings: [warningOf(expect.stringContaining('CORRUPT alarm'))] },
   });
 });
 

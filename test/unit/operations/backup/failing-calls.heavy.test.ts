@@ -21,7 +21,7 @@ async function* failEachCall(count: number, isLasting: boolean, compress: boolea
     files.fault = (operation, path, call) =>
       call === first || (isLasting && `${operation} ${path}` === files.calls[first]) ? 'EIO' : undefined;
     const warnings = await bench.save(snapshot, 1).then(
-      (saved) => saved.warnings,
+      (saved) => saved.warnings.map(({ text }) => text),
       () => [],
     );
     files.fault = () => undefined;
@@ -70,8 +70,7 @@ it('rotation names the error with which it could not read a backup, and keeps th
   const bench = new BackupBench();
   const { path } = await bench.save('a=1');
   bench.files.fault = (operation, each) => (operation === 'read' && each === path ? 'EIO' : undefined);
-  expect((await bench.save(CONTINUED, 1)).warnings).toEqual([
-    expect.stringContaining(`(read ${path}: input/output error)`),
-  ]);
+  const { warnings } = await bench.save(CONTINUED, 1);
+  expect(warnings.map(({ text }) => text)).toEqual([expect.stringContaining(`(read ${path}: input/output error)`)]);
   expect(bench.names()).toEqual(['r2', 'r4']);
 });

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { beforeEach, describe, expect, it } from 'vitest';
+import { warningOf } from '../../../support/advice.ts';
 import { withDigest } from '../../offline/snapshot/sample-snapshot.ts';
 import { BackupBench, flipped, snapshotAfter } from './bench.ts';
 
@@ -40,7 +41,9 @@ it.each([
   const first = await bench.save(after, 1);
   expect(first).toMatchObject({ path: expect.stringContaining('Z-h2-r'), removed: [] });
   expect(first.warnings).toEqual([
-    `backups from a different cluster history are kept (${old.path}): the cluster was restored or emptied, or shares its ID with another cluster. Move or delete them when you no longer need them`,
+    warningOf(
+      `backups from a different cluster history are kept (${old.path}): the cluster was restored or emptied, or shares its ID with another cluster. Move or delete them when you no longer need them`,
+    ),
   ]);
   expect((await bench.save(after, 1)).removed).toEqual([first.path]);
 });
@@ -142,7 +145,9 @@ it.each([
   const { path } = await bench.save('a=1 a=2 a=3');
   bench.files.put(path, damage(bench.files.bytes(path)));
   const { warnings } = await bench.save('a=1 a=2 a=3 a=4', 2);
-  expect(warnings).toEqual([`${path} is damaged or unreadable: it was not removed, and does not count as a backup`]);
+  expect(warnings).toEqual([
+    warningOf(`${path} is damaged or unreadable: it was not removed, and does not count as a backup`),
+  ]);
   expect(bench.names()).toEqual(['r3', 'r4', 'r5']);
   await bench.save('a=1 a=2 a=3 a=4 a=5', 2);
   expect(bench.names()).toEqual(['r4', 'r5', 'r6']);
@@ -161,7 +166,7 @@ it('backup rotation removes nothing during a CORRUPT alarm', async () => {
   bench.statusErrors = ['memberID:9 alarm:CORRUPT'];
   await expect(bench.save('a=1 a=2', 1)).rejects.toMatchObject({
     reason: 'outdated',
-    saved: { removed: [], warnings: [expect.stringContaining('CORRUPT alarm')] },
+    saved: { removed: [], warnings: [warningOf(expect.stringContaining('CORRUPT alarm'))] },
   });
   expect(bench.names()).toEqual(['r2', 'r3']);
 });
@@ -171,7 +176,7 @@ it('a backup of a member that may lack recent writes is kept, removes nothing, a
   bench.isCurrent = false;
   await expect(bench.save('a=1', 1)).rejects.toMatchObject({
     reason: 'outdated',
-    saved: { isCurrent: false, removed: [], warnings: [expect.stringContaining('may lack recent writes')] },
+    saved: { isCurrent: false, removed: [], warnings: [warningOf(expect.stringContaining('may lack recent writes'))] },
   });
   expect(bench.names()).toEqual(['r3', 'r2']);
 });
@@ -245,7 +250,7 @@ describe('a directory of format 1, from etcd 3.5', () => {
 
   it('backups with file names in the old format are kept after a restore, even once their revisions are compacted', async () => {
     const { warnings } = await bench.save(read('restored.db'), 2);
-    expect(warnings).toEqual([expect.stringContaining('-r7.db and 2 older)')]);
+    expect(warnings).toEqual([warningOf(expect.stringContaining('-r7.db and 2 older)'))]);
     expect(bench.names()).toEqual(['r3', 'r5', 'r7', 'h2-r10']);
   });
 });

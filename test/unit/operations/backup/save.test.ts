@@ -6,7 +6,7 @@ import { localDisk } from '../../../../src/operations/backup/disk.ts';
 import { listBackups } from '../../../../src/operations/backup/index.ts';
 import { databaseBytes, withDigest } from '../../offline/snapshot/sample-snapshot.ts';
 import { BackupBench, diskWith, flipped, snapshotAfter } from './bench.ts';
-import { printedAs } from '../../../support/advice.ts';
+import { printedAs, warningOf } from '../../../support/advice.ts';
 
 let bench: BackupBench;
 beforeEach(() => {
@@ -149,7 +149,9 @@ it('snapshot save --dir names its compressed backups, and does not remove them',
   expect(await bench.save(bytes, 1)).toMatchObject({
     removed: [],
     warnings: [
-      `backups that another program has compressed or encrypted are neither counted nor removed: 1, such as ${packed}`,
+      warningOf(
+        `backups that another program has compressed or encrypted are neither counted nor removed: 1, such as ${packed}`,
+      ),
     ],
   });
 });

@@ -1,5 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { v2KeysWarnings } from '../../../../src/operations/backup/v2-keys.ts';
+import { warningOf } from '../../../support/advice.ts';
 
 type Answer = { readonly status: number; readonly text: string } | Error;
 
@@ -20,6 +21,6 @@ it.each<[string | undefined, Answer, string | undefined, number]>([
 ])('a backup of etcd %s whose v2 API answers %j has the warning %j', async (version, answer, warning, requests) => {
   const page = vi.fn(() => (answer instanceof Error ? Promise.reject(answer) : Promise.resolve(answer)));
   const warnings = await v2KeysWarnings({ inspector: { page }, endpoint: 'm1:2379', version, timeoutMs: 1 });
-  expect(warnings).toEqual(warning === undefined ? [] : [expect.stringContaining(warning)]);
+  expect(warnings).toEqual(warning === undefined ? [] : [warningOf(expect.stringContaining(warning))]);
   expect(page).toHaveBeenCalledTimes(requests);
 });

@@ -9,7 +9,7 @@ async function pick(cluster: SimulatedCluster, options: Parameters<typeof pickCu
   return finish(pickCurrentMember(access, { signal, ...options })).then(
     ({ endpoint, isCurrent, header, warnings }) => [
       `${endpoint} ${isCurrent ? 'current' : 'stale'} at ${header?.revision} after ${performance.now()} ms`,
-      ...warnings,
+      ...warnings.map(({ text }) => text),
     ],
     errorLines,
   );

@@ -5,6 +5,7 @@ import type { ClientError } from '../../../../src/client/index.ts';
 import { createInspector } from '../../../../src/operations/cluster/index.ts';
 import { checkDemand, Demand, NoSpaceError, totalCost } from '../../../../src/operations/guarded-writer/space.ts';
 import type { Init, StatusResponse } from '../../../../src/protocol/wire/index.ts';
+import { warningOf } from '../../../support/advice.ts';
 import { fakeClient } from '../../../support/fakes/fake-client.ts';
 import { denied, KeyStore, refusalOf, unavailable } from '../../../support/fakes/key-store.ts';
 import { importInto } from '../export-import/importing.ts';
@@ -136,7 +137,7 @@ it.each([
 ])('a large change gets a warning, and a small change does not, if %s', async (_, status) => {
   expect(await check(LARGE, [status])).toEqual({
     roomBytes: Infinity,
-    warnings: ['the quota could not be read, so it is unknown whether the database has room for 100 kB'],
+    warnings: [warningOf('the quota could not be read, so it is unknown whether the database has room for 100 kB')],
   });
   expect(await check(SMALL, [status])).toEqual({ roomBytes: Infinity, warnings: [] });
 });

@@ -5,6 +5,7 @@ import { textAt } from '../../../../src/ecosystem/kubernetes/index.ts';
 import { buildManifests } from '../../../../src/operations/objects/index.ts';
 import type { KeySource } from '../../../../src/operations/source/index.ts';
 import { KeyValue } from '../../../../src/protocol/wire/gen/rpc/mvcc.ts';
+import { warningOf } from '../../../support/advice.ts';
 
 const object = (apiVersion: string, kind: string, rest: JsonObject = {}, metadata: JsonObject = {}): JsonObject => ({
   apiVersion,
@@ -68,7 +69,7 @@ it.each<[string, JsonObject[], RegExp]>([
     /^[ -~]+X\/a\\x1b\\nb[ -~]+$/,
   ],
 ])('%s gets a warning', async (_, objects, warning) => {
-  expect((await build(...objects)).warnings).toEqual([expect.stringMatching(warning)]);
+  expect((await build(...objects)).warnings).toEqual([warningOf(expect.stringMatching(warning))]);
 });
 
 it.each<[string, JsonObject[]]>([
@@ -126,5 +127,5 @@ it("a Pod's selector keeps its own requirement for a label key that the API serv
 
 it('a warning names the cluster IP that the last applied configuration of a Service lacks', async () => {
   const service = object('v1', 'Service', { ...applied({ ports: [] }), spec: { clusterIP: '192.0.2.10' } });
-  expect((await build(service)).warnings).toEqual([expect.stringContaining('in place of 192.0.2.10')]);
+  expect((await build(service)).warnings).toEqual([warningOf(expect.stringContaining('in place of 192.0.2.10'))]);
 });

@@ -13,6 +13,7 @@ import {
 import { RangeResponse } from '../../../../src/protocol/wire/gen/rpc/kv.ts';
 import type { KeyValue } from '../../../../src/protocol/wire/index.ts';
 import { type PackedKeyValues, packedRange } from '../../../../src/protocol/wire/packed-range.ts';
+import { warningOf } from '../../../support/advice.ts';
 import { KeyStore } from '../../../support/fakes/key-store.ts';
 
 type Values = Record<string, unknown>;
@@ -235,7 +236,7 @@ describe('buildManifests', () => {
       expect(await build(claim, volume('c'), true, volume('new', phase))).toEqual({
         objects: [claimObject],
         omitted: [{ kind: 'PersistentVolume', name: 'v', reason: 'has been given to the claim shop/new' }],
-        warnings: [expect.stringContaining('the claim stays Pending')],
+        warnings: [warningOf(expect.stringContaining('the claim stays Pending'))],
         rebindsVolumes: false,
         unknownFields: [],
       });
@@ -258,7 +259,11 @@ describe('buildManifests', () => {
   ])('buildManifests warns if a PersistentVolumeClaim is restored without its volume: %#', async (name, isWhole) => {
     expect(await build(claim, volume(name), isWhole)).toMatchObject({
       objects: [claimObject],
-      warnings: [expect.stringContaining('shop/c: the claim stays Pending until /registry/persistentvolumes/v exists')],
+      warnings: [
+        warningOf(
+          expect.stringContaining('shop/c: the claim stays Pending until /registry/persistentvolumes/v exists'),
+        ),
+      ],
     });
   });
 
@@ -268,7 +273,9 @@ describe('buildManifests', () => {
     const pods = Object.fromEntries(names.map((name) => [`pods/shop/${name}`, object('Pod', name, metadata(name))]));
     const { objects, warnings } = await build({ ...pods, 'secrets/shop/s': object('Secret', 's') });
     expect(objects).toMatchObject(['s', ...names].map((name) => ({ metadata: { name } })));
-    expect(warnings).toEqual([expect.stringMatching(/^250 objects, such as (\S+ ){3}it was being deleted$/)]);
+    expect(warnings).toEqual([
+      warningOf(expect.stringMatching(/^250 objects, such as (\S+ ){3}it was being deleted$/)),
+    ]);
   });
 
   it('buildManifests refuses a whole namespace that is partly deleted', async () => {
@@ -279,7 +286,7 @@ describe('buildManifests', () => {
     await expect(build(values, {}, true)).rejects.toThrow('already being deleted');
     expect(await build(values)).toMatchObject({
       omitted: [],
-      warnings: ['/registry/namespaces/shop: it was being deleted'],
+      warnings: [warningOf('/registry/namespaces/shop: it was being deleted')],
     });
   });
 
@@ -302,7 +309,7 @@ describe('manifests of custom resources', () => {
     });
     await expect(build(mouse, definition({ conversion: { strategy: 'Webhook' } }))).rejects.toThrow('only a webhook');
     expect((await build({ ...mouse, ...definition() })).warnings).toEqual([
-      expect.stringContaining('repeat the command'),
+      warningOf(expect.stringContaining('repeat the command')),
     ]);
   });
 

@@ -14,7 +14,7 @@ import { fakeClient } from '../../../support/fakes/fake-client.ts';
 import { text } from '../history/fake-store.ts';
 import { defaults, key, plan, to, undo, checkRollback } from './plans.ts';
 import { WatchedStore } from './store.ts';
-import { printedAs } from '../../../support/advice.ts';
+import { printedAs, warningOf } from '../../../support/advice.ts';
 
 const keyList = (name: string) =>
   expect.toSatisfy(
@@ -263,7 +263,7 @@ it('rollback warns and continues if the watch stalls before it has caught up', a
   store.endOfWatch = new OperationError('stalled', 'no answer');
   expect(await plan(store, undo(3n), { range: { key: key('a'), range_end: key('b') } })).toMatchObject({
     changes: keyList('a'),
-    warnings: [expect.stringContaining('could not confirm')],
+    warnings: [warningOf(expect.stringContaining('could not confirm'))],
   });
 });
 

@@ -42,7 +42,7 @@ describe('an undo from a snapshot', () => {
     const planned = await plan(store, { kind: 'undo', revisions: parseRevisions('3'), snapshot });
     await applyRollback(planned);
     const skipped = planned.skipped.map(({ key }) => text(key)).join();
-    return [store.state, skipped, formatRevisions(planned.laterRevisions), ...planned.warnings];
+    return [store.state, skipped, formatRevisions(planned.laterRevisions), ...planned.warnings.map(({ text }) => text)];
   }
   const unconfirmed = expect.stringMatching(/^the cluster's history after the snapshot is compacted, .*: 1$/);
 

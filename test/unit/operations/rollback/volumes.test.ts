@@ -5,7 +5,7 @@ import type { Init, RangeRequest } from '../../../../src/protocol/wire/index.ts'
 import { denied } from '../../../support/fakes/key-store.ts';
 import { ALL, text } from '../history/fake-store.ts';
 import { WatchedStore } from './store.ts';
-import { printedAs } from '../../../support/advice.ts';
+import { printedAs, warningOf } from '../../../support/advice.ts';
 
 const PV = '/registry/persistentvolumes/v';
 const PVC = '/registry/persistentvolumeclaims/n/c';
@@ -88,7 +88,7 @@ it.each([
     message: 'Kubernetes could delete the data of volumes: nothing was changed',
     details: printedAs([`${PV}: ${risk}`, expect.stringContaining('--allow-volume-deletion')]),
   });
-  expect((await plan(before, since, true)).warnings).toContain(`${PV}: ${risk}`);
+  expect((await plan(before, since, true)).warnings).toContainEqual(warningOf(`${PV}: ${risk}`));
 });
 
 it('rollback finds volumes under a prefix other than /registry/', async () => {
@@ -115,7 +115,9 @@ it.each([
 ])('rollback writes %s', async (_what, before, since, order) => {
   const { changes, warnings } = await plan(before, since);
   expect([...changes].map(({ key }) => text(key))).toEqual(order);
-  expect(warnings).toEqual(order.length > 1 ? [expect.stringContaining('stop kube-controller-manager')] : []);
+  expect(warnings).toEqual(
+    order.length > 1 ? [warningOf(expect.stringContaining('stop kube-controller-manager'))] : [],
+  );
 });
 
 it.each([
@@ -162,7 +164,7 @@ it('rollback refuses to change an object without permission to read volumes, unl
     details: printedAs([unchecked, expect.stringContaining('--allow-volume-deletion')]),
   });
   expect((await toRevision2(store, { allowVolumeDeletion: true }, await restricted(store))).warnings).toEqual([
-    unchecked,
+    warningOf(unchecked),
   ]);
 });
 

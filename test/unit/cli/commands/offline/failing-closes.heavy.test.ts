@@ -45,7 +45,7 @@ it.each(COMMANDS)('if a call on a file and then its close fail, %s reports the c
     const alone = await run(at, 'once');
     if (alone.code === 0 || alone.messages.length === 0) continue;
     failures++;
-    expect.soft(await run(at, 'with closes'), `${at} ${call}`).toEqual(alone);
+    expect.soft(await run(at, 'with close'), `${at} ${call}`).toEqual(alone);
   }
   expect(failures).toBeGreaterThan(2);
 });
