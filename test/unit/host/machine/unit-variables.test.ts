@@ -1,5 +1,6 @@
 /** What a unit's command means if it has variables that the unit does not define, or lines that are not continued. */
 import { expect, it } from 'vitest';
+import { warningOf } from '../../../support/advice.ts';
 import { findLocalMember } from '../../../../src/host/machine/index.ts';
 import { NodeRoot } from '../../../support/host/node-root.ts';
 
@@ -67,7 +68,7 @@ it.each(['etcd', 'etcd-main'])('a space after a backslash in the command of %s.s
 it('a space after a backslash ends a line of Environment=, with a warning', () => {
   expect(read(['Environment=ETCD_NAME=m \\ ', '  ETCD_DATA_DIR=/data', ETCD])).toMatchObject({
     dataDir: '/m.etcd',
-    warnings: [expect.stringContaining('Environment= has a space after its backslash')],
+    warnings: [warningOf(expect.stringContaining('Environment= has a space after its backslash'))],
   });
 });
 

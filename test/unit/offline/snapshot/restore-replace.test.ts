@@ -182,7 +182,7 @@ describe('a member that is in the way', () => {
       code: 'EIO',
     });
     const withoutLocks = { ...machine, lock: async () => ({ held: false, ...onRelease(() => undefined) }) };
-    await expect(restore('m1', { replace: true, machine: withoutLocks })).rejects.toThrow(NOT_LOCKED);
+    await expect(restore('m1', { replace: true, machine: withoutLocks })).rejects.toThrow(NOT_LOCKED.text);
     expect(files.bytes(DATABASE)).toEqual(old);
   });
 
