@@ -1,6 +1,7 @@
 /**
  * base/: functions that every module may use: bytes, deadlines, files, checksums, and Go's text formats of numbers,
  * durations and sizes. It imports no other module of this project, and only the package that decodes UTF-16.
+ * Every command loads all that this file exports, so the files that only some commands need are imported by their paths.
  */
 export { assert } from './assert.ts';
 export { attempt } from './attempt.ts';
@@ -20,7 +21,6 @@ export type { CancelSignal } from './cancel-signal.ts';
 export { type Clock, type Repetition, secondsSince, systemClock } from './clock.ts';
 export { closingQuote } from './closing-quote.ts';
 export { Deadline, type DeadlineSource } from './deadline.ts';
-export { type DerElement, parseDer } from './der.ts';
 export {
   allKeys,
   hasPrefix,
@@ -33,15 +33,7 @@ export {
 export { isExecutable } from './files/executable.ts';
 export { failUnlessFinished } from './process/exit-guard.ts';
 export type { File, FileInfo, FileSystem, OpenMode } from './files/files.ts';
-export {
-  discardTree,
-  makeDirectoriesDurably,
-  moveIntoPlace,
-  partFilesOf,
-  removeLargeFile,
-} from './files/directories.ts';
 export { FileError, ifReadable, isDeniedFile, isMissingFile, statIfPermitted } from './files/file-errors.ts';
-export { readFully, readFullyAsync, writeFully, writeFullyAsync } from './files/read-write.ts';
 export { formatDuration, formatMs, parseDuration } from './go/duration.ts';
 export { groupBy } from './group-by.ts';
 export { endFirstProcessOnSignals, isFirstProcess } from './process/first-process.ts';

@@ -1,6 +1,6 @@
 import { randomBytes, randomInt } from 'node:crypto';
 import { messageOf, nextTurn, workError } from '../base/index.ts';
-import { withTimeLimit } from '../base/waiting/wait.ts';
+import { withTimeLimit } from '../base/waiting/time-limit.ts';
 import type { EtcdPki } from '../server/pki/index.ts';
 import { message } from '../server/raft/index.ts';
 import { ClusterEnvironment } from './cluster-environment.ts';

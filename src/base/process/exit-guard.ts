@@ -1,5 +1,4 @@
 import { writeSync } from 'node:fs';
-import { onRelease } from '../release.ts';
 
 const UNFINISHED = `Error: the command ended before it had finished, so its result is unknown
   This is a bug in this program. Check whether the command had its effect before you repeat it.
@@ -13,8 +12,12 @@ const UNFINISHED = `Error: the command ended before it had finished, so its resu
 export async function failUnlessFinished(main: () => Promise<unknown>): Promise<void> {
   process.exitCode = 1;
   process.once('beforeExit', reportUnfinished);
-  using _listener = onRelease(() => process.off('beforeExit', reportUnfinished));
-  await main();
+  // Not `using`, for which Bun would compile code at every start.
+  try {
+    await main();
+  } finally {
+    process.off('beforeExit', reportUnfinished);
+  }
 }
 
 function reportUnfinished(): void {

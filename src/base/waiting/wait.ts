@@ -5,7 +5,6 @@
 import type { CancelSignal } from '../cancel-signal.ts';
 import type { Clock } from '../clock.ts';
 import type { Deadline } from '../deadline.ts';
-import { childController } from '../signals.ts';
 import { Timer } from './timer.ts';
 
 /** Unlike the timers of `systemClock`, these timers keep the process alive. */
@@ -85,19 +84,4 @@ export function withinLimits<T>(promise: Promise<T>, { deadline, signal }: Limit
     signal?.addEventListener('abort', giveUp);
     waiters.add(onSettled);
   });
-}
-
-/** Runs `work`. After the timeout, aborts its signal and throws the result of `failure`, without waiting for the work. */
-export async function withTimeLimit<T>(
-  timeoutMs: number,
-  failure: () => Error,
-  work: (signal: AbortSignal) => Promise<T>,
-): Promise<T> {
-  const stop = childController();
-  const expired = Promise.withResolvers<never>();
-  using _timer = new Timer(timeoutMs, () => {
-    expired.reject(failure());
-    stop.abort();
-  });
-  return await Promise.race([expired.promise, work(stop.signal)]);
 }

@@ -1,6 +1,7 @@
 import { homedir } from 'node:os';
 import { resolve } from 'node:path';
-import { FileError, type FileSystem, formatSize, utf8DecodeStrict, utf8Encode, writeFully } from '../../base/index.ts';
+import { writeFully } from '../../base/files/read-write.ts';
+import { FileError, type FileSystem, formatSize, utf8DecodeStrict, utf8Encode } from '../../base/index.ts';
 import {
   type DecodedValue,
   decryptValue,

@@ -1,6 +1,6 @@
 /** Defines "twins": pairs of commands that read keys, such as `du` for a cluster and `snapshot du` for a file. */
 import { formatMs } from '../../base/index.ts';
-import { withTimeLimit } from '../../base/waiting/wait.ts';
+import { withTimeLimit } from '../../base/waiting/time-limit.ts';
 import type { PastDependencies } from '../../operations/history/index.ts';
 import { openKeyReader, type ReadDependencies } from '../../operations/keys/index.ts';
 import { clusterKeys, type KeySource, snapshotKeys } from '../../operations/source/index.ts';

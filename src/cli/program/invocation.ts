@@ -74,7 +74,8 @@ export async function validate(line: CommandLine): Promise<Invocation> {
   const hasGoOutput =
     command.offline === true || (!isSaved && (flags.writeOut === 'simple' || isGoFormat(flags.writeOut, responses)));
   const promptsOnStdout = line.promptsOnStdout && hasGoOutput;
-  const takesFurtherWords = typed.keys().some((key) => command.flags[key]?.takesFurtherWords === true);
+  let takesFurtherWords = false;
+  for (const key of typed.keys()) takesFurtherWords ||= command.flags[key]?.takesFurtherWords === true;
   return {
     ...line,
     takesFurtherWords,

@@ -33,7 +33,7 @@ export interface Parsed extends Omit<Arguments, 'given'> {
 /** Replaces the values of some flags. A flag counts as typed afterwards only if it did before. */
 export function withFlags<Line extends Parsed>(line: Line, changes: Parsed['flags']): Line {
   const flags = { ...line.flags, ...changes };
-  return { ...line, flags, typed: new Map(line.typed.keys().map((key) => [key, flags[key]])) };
+  return { ...line, flags, typed: new Map([...line.typed.keys()].map((key) => [key, flags[key]])) };
 }
 
 /** The part of a command line that the command's `options` gets beside the flags. */

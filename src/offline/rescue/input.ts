@@ -1,4 +1,5 @@
-import { type File, FileError, readFully } from '../../base/index.ts';
+import { readFully } from '../../base/files/read-write.ts';
+import { type File, FileError } from '../../base/index.ts';
 import { PageSource } from '../../storage/bbolt/index.ts';
 
 const BLOCK_BYTES = 4096;

@@ -1,6 +1,6 @@
 import { nodeFiles } from '../../base/files/node-files.ts';
+import { discardTree } from '../../base/files/directories.ts';
 import {
-  discardTree,
   formatMs,
   formatSize,
   type File,

@@ -1,14 +1,8 @@
 import { dirname } from 'node:path';
 import { EarlySync } from '../../base/files/early-sync.ts';
-import {
-  discardTree,
-  partFilesOf,
-  systemClock,
-  type File,
-  type FileSystem,
-  messageOf,
-  writeFully,
-} from '../../base/index.ts';
+import { discardTree, partFilesOf } from '../../base/files/directories.ts';
+import { writeFully } from '../../base/files/read-write.ts';
+import { systemClock, type File, type FileSystem, messageOf } from '../../base/index.ts';
 import { localDisk } from './disk.ts';
 
 /**

@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { bugBehind } from '../../base/bugs.ts';
 import { DAY_MS } from '../../base/day.ts';
 import { TemporaryFileError, TemporarySpace } from '../../base/files/temporary-space.ts';
+import { discardTree } from '../../base/files/directories.ts';
 import {
   assert,
   type Clock,
   Deadline,
   type Detail,
-  discardTree,
   FileError,
   type FileSystem,
   hint,

@@ -7,7 +7,8 @@
  */
 import { createHash } from 'node:crypto';
 import { replacePrivateText } from '../../base/files/text-files.ts';
-import { type FileSystem, quote, readFully, writeFully } from '../../base/index.ts';
+import { readFully, writeFully } from '../../base/files/read-write.ts';
+import { type FileSystem, quote } from '../../base/index.ts';
 import type { OperationError } from '../../base/operation-error.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import type { Guard } from './align.ts';

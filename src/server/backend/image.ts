@@ -1,4 +1,5 @@
-import { type File, FileError, readFully } from '../../base/index.ts';
+import { readFully } from '../../base/files/read-write.ts';
+import { type File, FileError } from '../../base/index.ts';
 import { BulkWriter, Database } from '../../storage/bbolt/index.ts';
 import type { BucketReader, Capture, Record } from './buckets.ts';
 import { type BucketName, BUCKETS } from '../../storage/schema/index.ts';

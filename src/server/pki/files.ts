@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { dirname, join } from 'node:path';
-import { attempt, type FileSystem, makeDirectoriesDurably } from '../../base/index.ts';
+import { makeDirectoriesDurably } from '../../base/files/directories.ts';
+import { attempt, type FileSystem } from '../../base/index.ts';
 import { readText, writePrivateText } from '../../base/files/text-files.ts';
 import type { EtcdPki, PkiPart } from './etcd-pki.ts';
 

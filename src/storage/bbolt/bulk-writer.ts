@@ -1,4 +1,5 @@
-import { type File, writeFully } from '../../base/index.ts';
+import { writeFully } from '../../base/files/read-write.ts';
+import type { File } from '../../base/index.ts';
 import { BulkBuilder, type BulkOptions, FIRST_PAGE } from './bulk-builder.ts';
 import { DEFAULT_PAGE_SIZE } from './format.ts';
 import { PageSink } from './page-sink.ts';

@@ -1,4 +1,5 @@
-import { type File, readFully } from '../../base/index.ts';
+import { readFully } from '../../base/files/read-write.ts';
+import type { File } from '../../base/index.ts';
 import { BboltError } from './errors.ts';
 import { DEFAULT_PAGE_SIZE, MAX_DEPTH, MIN_PAGE_SIZE, PAGE_HEADER_SIZE, PageFlag } from './format.ts';
 import { decodeMeta, META_PAGE_BYTES, type Meta } from './meta.ts';

@@ -1,5 +1,6 @@
 import { nodeFiles } from '../../base/files/node-files.ts';
-import { attempt, type File, type FileSystem, readFully } from '../../base/index.ts';
+import { readFully } from '../../base/files/read-write.ts';
+import { attempt, type File, type FileSystem } from '../../base/index.ts';
 import { Bucket } from './bucket.ts';
 import { BboltError } from './errors.ts';
 import { MAX_PAGE_COUNT, MAX_PAGE_SIZE, MIN_PAGE_SIZE } from './format.ts';

@@ -1,4 +1,5 @@
-import { type File, writeFully } from '../../base/index.ts';
+import { writeFully } from '../../base/files/read-write.ts';
+import type { File } from '../../base/index.ts';
 import type { FreePages } from './free-pages.ts';
 import { type FillPages, PageSink } from './page-sink.ts';
 

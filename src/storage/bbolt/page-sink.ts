@@ -1,4 +1,5 @@
-import { type File, writeFully } from '../../base/index.ts';
+import { writeFully } from '../../base/files/read-write.ts';
+import type { File } from '../../base/index.ts';
 
 const BUFFER_SIZE = 1024 * 1024;
 /**

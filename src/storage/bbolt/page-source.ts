@@ -1,4 +1,5 @@
-import { type File, readFully } from '../../base/index.ts';
+import { readFully } from '../../base/files/read-write.ts';
+import type { File } from '../../base/index.ts';
 import { BboltError } from './errors.ts';
 
 const CHUNK_SIZE = 64 * 1024;

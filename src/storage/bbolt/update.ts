@@ -1,5 +1,6 @@
 import { nodeFiles } from '../../base/files/node-files.ts';
-import { type File, type FileSystem, writeFully } from '../../base/index.ts';
+import { writeFully } from '../../base/files/read-write.ts';
+import type { File, FileSystem } from '../../base/index.ts';
 import { Database } from './database.ts';
 import { encodeFreelist, readFreelist } from './freelist.ts';
 import { encodeMeta } from './meta.ts';

@@ -1,4 +1,5 @@
-import { type File, writeFully } from '../../base/index.ts';
+import { writeFully } from '../../base/files/read-write.ts';
+import type { File } from '../../base/index.ts';
 import { Checker } from './checker.ts';
 import { Database } from './database.ts';
 import { BboltError } from './errors.ts';

@@ -1,5 +1,6 @@
 import { dirname, join } from 'node:path';
-import { discardTree, type FileSystem, makeDirectoriesDurably } from '../../base/index.ts';
+import { discardTree, makeDirectoriesDurably } from '../../base/files/directories.ts';
+import type { FileSystem } from '../../base/index.ts';
 import { segmentFileName } from '../schema/index.ts';
 import { WalError } from './errors.ts';
 import { EMPTY_SNAPSHOT, encodeHardState, encodeSnapshotMark, type SnapshotMark } from './messages.ts';

@@ -6,7 +6,8 @@
  * record as an unexpected end of the file, so those releases cut the log there as if the write had been torn.
  */
 import { crc32c } from '../../base/crc32c.ts';
-import { type FileSystem, readFully } from '../../base/index.ts';
+import { readFully } from '../../base/files/read-write.ts';
+import type { FileSystem } from '../../base/index.ts';
 import type { WalPosition } from './errors.ts';
 import { FRAME_HEADER_BYTES } from './frame.ts';
 import { RecordType } from './records.ts';

@@ -1,4 +1,5 @@
-import { type File, writeFully } from '../../base/index.ts';
+import { writeFully } from '../../base/files/read-write.ts';
+import type { File } from '../../base/index.ts';
 
 /** A multiple of the sector size, so that a write before the flush never ends in the middle of a sector. */
 const PAGE_BYTES = 4096;

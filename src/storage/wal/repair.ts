@@ -1,4 +1,5 @@
-import { type FileSystem, type LogSink, readFully, writeFully } from '../../base/index.ts';
+import { readFully, writeFully } from '../../base/files/read-write.ts';
+import type { FileSystem, LogSink } from '../../base/index.ts';
 import { WalError } from './errors.ts';
 import { listSegments, type Segments } from './names.ts';
 import { RecordReader, type TornTail } from './record-reader.ts';

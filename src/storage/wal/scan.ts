@@ -1,5 +1,6 @@
 import { crc32c } from '../../base/crc32c.ts';
-import { type File, readFully } from '../../base/index.ts';
+import { readFully } from '../../base/files/read-write.ts';
+import type { File } from '../../base/index.ts';
 import { FRAME_HEADER_BYTES, readFrameHeader } from './frame.ts';
 import { decodeRecord } from './record-reader.ts';
 import { RecordType } from './records.ts';

@@ -1,4 +1,5 @@
-import { type File, readFully } from '../../base/index.ts';
+import { readFully } from '../../base/files/read-write.ts';
+import type { File } from '../../base/index.ts';
 import { FRAME_HEADER_BYTES, readFrameHeader } from './frame.ts';
 import { CURRENT_RULES, type ReadRules } from './rules.ts';
 

@@ -1,6 +1,8 @@
 import { join } from 'node:path';
 import { crc32c } from '../../base/crc32c.ts';
-import { discardTree, type FileSystem, readFully, writeFully } from '../../base/index.ts';
+import { discardTree } from '../../base/files/directories.ts';
+import { readFully, writeFully } from '../../base/files/read-write.ts';
+import type { FileSystem } from '../../base/index.ts';
 import { type ConfState, RaftSnapshot, SnapshotFile } from '../../protocol/wire/disk.ts';
 import { isSnapFileName, snapFileName } from '../schema/index.ts';
 import { WalError } from './errors.ts';

@@ -1,5 +1,6 @@
 import { closeSync, fstatSync, openSync, type Stats } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
+import { makeDirectoriesDurably } from '../../../base/files/directories.ts';
 import {
   advice,
   attempt,
@@ -10,7 +11,6 @@ import {
   fileError,
   type FileSystem,
   inputLimits,
-  makeDirectoriesDurably,
   readLimitedFile,
   shell,
   shellWord,

@@ -1,6 +1,6 @@
 import { devNull } from 'node:os';
 import { printable, rawTextBytes, utf8DecodeStrict, utf8Encode } from '../../../base/index.ts';
-import { withTimeLimit } from '../../../base/waiting/wait.ts';
+import { withTimeLimit } from '../../../base/waiting/time-limit.ts';
 import type { Client } from '../../../client/index.ts';
 import { RoundTrip } from '../../../client/pages/round-trip.ts';
 import { listKeys } from '../../../operations/list/index.ts';

@@ -5,13 +5,12 @@
 import { randomBytes } from 'node:crypto';
 import { dirname, resolve } from 'node:path';
 import { lockFile, NOT_LOCKED } from '../../../base/files/file-lock.ts';
+import { discardTree, makeDirectoriesDurably } from '../../../base/files/directories.ts';
 import {
-  discardTree,
   encodeUint64,
   FileError,
   type FileSystem,
   hint,
-  makeDirectoriesDurably,
   type Message,
   NO_BYTES,
   quote,

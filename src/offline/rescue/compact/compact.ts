@@ -1,16 +1,8 @@
 import { dirname } from 'node:path';
 import { DEFAULT_QUOTA_BYTES } from '../../../base/etcd/default-quota.ts';
 import { NOT_LOCKED } from '../../../base/files/file-lock.ts';
-import {
-  attempt,
-  discardTree,
-  FileError,
-  formatSize,
-  hint,
-  type Warning,
-  warning,
-  workError,
-} from '../../../base/index.ts';
+import { discardTree } from '../../../base/files/directories.ts';
+import { attempt, FileError, formatSize, hint, type Warning, warning, workError } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { type DataDirPaths, existingDataDir } from '../../../storage/schema/index.ts';
 import { LockedDatabase, readDatabase, refusePackedFile } from '../../snapshot/index.ts';

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { maxUint64, readFully } from '../../../base/index.ts';
+import { readFully } from '../../../base/files/read-write.ts';
+import { maxUint64 } from '../../../base/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { parseSegmentFileName } from '../../../storage/schema/index.ts';
 import {

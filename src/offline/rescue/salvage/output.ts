@@ -1,14 +1,8 @@
 import { createHash, type Hash, randomBytes } from 'node:crypto';
 import { BackgroundWriter } from '../../../base/files/background-writer.ts';
-import {
-  discardTree,
-  type File,
-  type FileSystem,
-  hint,
-  moveIntoPlace,
-  partFilesOf,
-  writeFully,
-} from '../../../base/index.ts';
+import { discardTree, moveIntoPlace, partFilesOf } from '../../../base/files/directories.ts';
+import { writeFully } from '../../../base/files/read-write.ts';
+import { type File, type FileSystem, hint } from '../../../base/index.ts';
 import { BulkPlan, BulkStream, PageSource } from '../../../storage/bbolt/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import { BUCKETS, encodeRevisionKey, META } from '../../../storage/schema/index.ts';

@@ -9,16 +9,9 @@
 import { randomBytes } from 'node:crypto';
 import { dirname, join } from 'node:path';
 import { type FileLock, lockFile, NOT_LOCKED, type TakeLock } from '../../../base/files/file-lock.ts';
-import {
-  discardTree,
-  type File,
-  FileError,
-  type FileSystem,
-  onRelease,
-  quote,
-  sleep,
-  writeFully,
-} from '../../../base/index.ts';
+import { discardTree } from '../../../base/files/directories.ts';
+import { writeFully } from '../../../base/files/read-write.ts';
+import { type File, FileError, type FileSystem, onRelease, quote, sleep } from '../../../base/index.ts';
 import { BboltError, Database, META_PAGE_BYTES } from '../../../storage/bbolt/index.ts';
 import { SnapshotError } from '../errors.ts';
 

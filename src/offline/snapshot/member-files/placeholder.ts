@@ -3,7 +3,8 @@
  * only this text, so etcd fails to start, even if the restore is killed. With no database file at all, etcd would start
  * as an empty member.
  */
-import { type FileSystem, ifReadable, writeFully } from '../../../base/index.ts';
+import { writeFully } from '../../../base/files/read-write.ts';
+import { type FileSystem, ifReadable } from '../../../base/index.ts';
 import { readText } from '../../../base/files/text-files.ts';
 
 const TEXT = 'This is not a database: a snapshot restore is replacing this member, or was killed. Run it again.\n';

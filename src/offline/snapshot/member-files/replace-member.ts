@@ -11,7 +11,8 @@
  * them in place also preserves their owners, mounts and links.
  */
 import { basename, dirname, join, resolve } from 'node:path';
-import { discardTree, FileError, type FileSystem, type LogSink, messageOf } from '../../../base/index.ts';
+import { discardTree } from '../../../base/files/directories.ts';
+import { FileError, type FileSystem, type LogSink, messageOf } from '../../../base/index.ts';
 import type { DataDirPaths } from '../../../storage/schema/index.ts';
 import { type LockedDatabase, startedMeanwhile } from './locked-database.ts';
 import { isRestoreUnfinished, writePlaceholder } from './placeholder.ts';

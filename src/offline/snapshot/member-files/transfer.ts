@@ -1,13 +1,8 @@
 /** Copies, links or moves files, possibly to another file system. The files keep their owner, group and mode. */
 import { join, relative, sep } from 'node:path';
-import {
-  discardTree,
-  FileError,
-  type FileSystem,
-  makeDirectoriesDurably,
-  workError,
-  writeFullyAsync,
-} from '../../../base/index.ts';
+import { discardTree, makeDirectoriesDurably } from '../../../base/files/directories.ts';
+import { writeFullyAsync } from '../../../base/files/read-write.ts';
+import { FileError, type FileSystem, workError } from '../../../base/index.ts';
 import { tryLink } from './locked-database.ts';
 
 const CHUNK_BYTES = 4 * 1024 * 1024;

@@ -1,6 +1,6 @@
 /** A small summary of a database, so that backups can be compared without keeping them open. */
 import { createHash } from 'node:crypto';
-import { readFully } from '../../../base/index.ts';
+import { readFully } from '../../../base/files/read-write.ts';
 import type { Database } from '../../../storage/bbolt/index.ts';
 import { MEMBERS_BUCKET, MEMBERS_REMOVED_BUCKET } from '../../../storage/schema/index.ts';
 import { DIGEST_BYTES, hasDigest } from '../source/digest.ts';

@@ -1,5 +1,6 @@
 import { BackgroundWriter } from '../../../base/files/background-writer.ts';
-import { equalBytes, type File, FileError, type FileSystem, readFullyAsync } from '../../../base/index.ts';
+import { readFullyAsync } from '../../../base/files/read-write.ts';
+import { equalBytes, type File, FileError, type FileSystem } from '../../../base/index.ts';
 import { DIGEST_BYTES, hasDigest, TrailingDigest } from '../source/digest.ts';
 import { SnapshotError } from '../errors.ts';
 import { formatOfFile } from '../source/packed/formats.ts';

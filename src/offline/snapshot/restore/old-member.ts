@@ -1,15 +1,8 @@
 /** Checks of the member that a restore replaces. They run before anything is written. */
 import { basename, dirname, join, resolve } from 'node:path';
 import { isInside } from '../../../base/files/directories.ts';
-import {
-  advice,
-  discardTree,
-  type FileSystem,
-  ifReadable,
-  quote,
-  shellQuote,
-  systemCommand,
-} from '../../../base/index.ts';
+import { discardTree } from '../../../base/files/directories.ts';
+import { advice, type FileSystem, ifReadable, quote, shellQuote, systemCommand } from '../../../base/index.ts';
 import { type Database, openDatabase } from '../../../storage/bbolt/index.ts';
 import { type DataDirPaths, dataDirPaths } from '../../../storage/schema/index.ts';
 import { logExists } from '../../../storage/wal/index.ts';

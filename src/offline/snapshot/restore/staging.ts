@@ -1,6 +1,7 @@
 import { dirname, join, relative, resolve } from 'node:path';
 import type { FileLock, TakeLock } from '../../../base/files/file-lock.ts';
-import { FileError, type FileSystem, ifReadable, makeDirectoriesDurably, quote } from '../../../base/index.ts';
+import { makeDirectoriesDurably } from '../../../base/files/directories.ts';
+import { FileError, type FileSystem, ifReadable, quote } from '../../../base/index.ts';
 import { type DataDirPaths, dataDirPaths, isOccupied } from '../../../storage/schema/index.ts';
 import { SnapshotError } from '../errors.ts';
 import { isLockTimeout, startedMeanwhile } from '../member-files/locked-database.ts';

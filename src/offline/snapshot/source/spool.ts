@@ -1,4 +1,5 @@
-import { type FileSystem, writeFullyAsync } from '../../../base/index.ts';
+import { writeFullyAsync } from '../../../base/files/read-write.ts';
+import type { FileSystem } from '../../../base/index.ts';
 import { TemporarySpace } from '../../../base/files/temporary-space.ts';
 import { temporaryCopies } from './temporary-copy.ts';
 

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { nodeFiles } from '../../../base/files/node-files.ts';
-import { attempt, equalBytes, type File, type FileSystem, readFully } from '../../../base/index.ts';
+import { readFully } from '../../../base/files/read-write.ts';
+import { attempt, equalBytes, type File, type FileSystem } from '../../../base/index.ts';
 import { type BucketVisitor, Checker, Database, type Page, Problems, runSteps } from '../../../storage/bbolt/index.ts';
 import { DIGEST_BYTES, hasDigest, SECTOR_BYTES } from '../source/digest.ts';
 import { SnapshotError } from '../errors.ts';

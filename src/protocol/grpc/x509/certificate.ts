@@ -1,5 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
-import { builtins, type DerElement, parseDer } from '../../../base/index.ts';
+import { type DerElement, parseDer } from '../../../base/der.ts';
+import { builtins } from '../../../base/index.ts';
 import { OwnFailureCode } from '../errors.ts';
 
 /**

@@ -1,6 +1,7 @@
 /** Detects malformed certificates that OpenSSL accepts but Go's x509.ParseCertificate rejects. */
 import { parseGoUrl } from '../../../base/go/url.ts';
-import { attempt, type DerElement } from '../../../base/index.ts';
+import type { DerElement } from '../../../base/der.ts';
+import { attempt } from '../../../base/index.ts';
 import {
   type Certificate,
   children,

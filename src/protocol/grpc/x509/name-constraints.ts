@@ -1,6 +1,6 @@
 /** Name constraints as in Go's crypto/x509: they apply to subject alternative names, and never to the subject. */
 import { parseGoUrl } from '../../../base/go/url.ts';
-import type { DerElement } from '../../../base/index.ts';
+import type { DerElement } from '../../../base/der.ts';
 import { isIpAddress } from '../address.ts';
 import { type Certificate, children, Extension, extensionOf, Tag } from './certificate.ts';
 import { alternativeNames, formatIp, isDomain, parseMailbox, textOf } from './names.ts';

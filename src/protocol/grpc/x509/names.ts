@@ -1,5 +1,6 @@
 /** The names in a certificate, and how Go's crypto/x509 parses and compares them. */
-import { attempt, type DerElement, utf8DecodeStrict } from '../../../base/index.ts';
+import type { DerElement } from '../../../base/der.ts';
+import { attempt, utf8DecodeStrict } from '../../../base/index.ts';
 import { isIpAddress } from '../address.ts';
 import { type Certificate, children, Extension, extensionOf, hex, sequenceIn, Tag } from './certificate.ts';
 

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { makeDirectoriesDurably } from '../../../base/index.ts';
+import { makeDirectoriesDurably } from '../../../base/files/directories.ts';
 import type { Snapshot } from '../../raft/index.ts';
 import {
   createLog,

@@ -1,7 +1,8 @@
 import { type Backend, type Capture, DiskBackend, type DiskBackendOptions } from '../../backend/index.ts';
 import type { Metrics } from '../../metrics/index.ts';
 import { nodeFiles } from '../../../base/files/node-files.ts';
-import { type Clock, discardTree, type FileSystem, type LogSink, makeDirectoriesDurably } from '../../../base/index.ts';
+import { discardTree, makeDirectoriesDurably } from '../../../base/files/directories.ts';
+import type { Clock, FileSystem, LogSink } from '../../../base/index.ts';
 import { notLocked, tryLockFile } from '../../../base/files/file-lock.ts';
 import { EMPTY_CONF_STATE } from '../../raft/index.ts';
 import { type DataDirPaths, dataDirPaths } from '../../../storage/schema/index.ts';

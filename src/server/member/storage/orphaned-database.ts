@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { adviceText } from '../../../base/advice/render.ts';
-import { etcdutl, type FileSystem, type LogSink, moveIntoPlace } from '../../../base/index.ts';
+import { moveIntoPlace } from '../../../base/files/directories.ts';
+import { etcdutl, type FileSystem, type LogSink } from '../../../base/index.ts';
 import type { Backend } from '../../backend/index.ts';
 import type { DataDirPaths } from '../../../storage/schema/index.ts';
 import type { SnapshotMark } from '../../../storage/wal/index.ts';

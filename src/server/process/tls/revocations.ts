@@ -1,4 +1,5 @@
-import { type DerElement, inputLimits, messageOf, parseDer } from '../../../base/index.ts';
+import { type DerElement, parseDer } from '../../../base/der.ts';
+import { inputLimits, messageOf } from '../../../base/index.ts';
 import type { PeerIdentity } from '../../../protocol/grpc/index.ts';
 import { SettingsError } from '../check-settings.ts';
 import { WatchedFile } from './watched-file.ts';

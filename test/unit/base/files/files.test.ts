@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { nodeFiles } from '../../../../src/base/files/node-files.ts';
-import { FileError, type FileSystem, moveIntoPlace, statIfPermitted } from '../../../../src/base/index.ts';
+import { moveIntoPlace } from '../../../../src/base/files/directories.ts';
+import { FileError, type FileSystem, statIfPermitted } from '../../../../src/base/index.ts';
 
 const failingStat = (code: string): FileSystem => ({
   ...nodeFiles,

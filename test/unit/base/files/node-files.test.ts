@@ -2,15 +2,8 @@ import fs, { readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } f
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { nodeFiles, unsyncedFiles } from '../../../../src/base/files/node-files.ts';
-import {
-  attempt,
-  type File,
-  FileError,
-  type FileSystem,
-  readFully,
-  writeFully,
-  writeFullyAsync,
-} from '../../../../src/base/index.ts';
+import { readFully, writeFully, writeFullyAsync } from '../../../../src/base/files/read-write.ts';
+import { attempt, type File, FileError, type FileSystem } from '../../../../src/base/index.ts';
 import { utf8 } from '../../../support/bytes.ts';
 import { itWith } from '../../../support/skipped.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';

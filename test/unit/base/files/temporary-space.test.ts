@@ -2,7 +2,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { memoryGauge } from '../../../../src/base/process/free-memory.ts';
-import { FileError, readFully } from '../../../../src/base/index.ts';
+import { readFully } from '../../../../src/base/files/read-write.ts';
+import { FileError } from '../../../../src/base/index.ts';
 import { Spool } from '../../../../src/base/files/spool.ts';
 import { TemporarySpace } from '../../../../src/base/files/temporary-space.ts';
 import { temporaryCopies } from '../../../../src/offline/snapshot/index.ts';

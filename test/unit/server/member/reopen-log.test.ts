@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { makeDirectoriesDurably } from '../../../../src/base/index.ts';
+import { makeDirectoriesDurably } from '../../../../src/base/files/directories.ts';
 import type { LogStore } from '../../../../src/server/member/consensus/log-store.ts';
 import { createLogStore, reopenLogStore } from '../../../../src/server/member/consensus/open-log-store.ts';
 import { EMPTY_CONF_STATE, type Entry } from '../../../../src/server/raft/index.ts';

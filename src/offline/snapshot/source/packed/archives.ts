@@ -2,7 +2,8 @@
 import { Readable } from 'node:stream';
 import { callbackify } from 'node:util';
 import zlib from 'node:zlib';
-import { type File, messageOf, onRelease, printable, readFully, readFullyAsync } from '../../../../base/index.ts';
+import { readFully, readFullyAsync } from '../../../../base/files/read-write.ts';
+import { type File, messageOf, onRelease, printable } from '../../../../base/index.ts';
 import { SnapshotError } from '../../errors.ts';
 import { paxSparseFile, withoutGnuSparse } from './sparse.ts';
 

@@ -1,6 +1,7 @@
 /** Reads a truncated zip archive from its start. yauzl cannot, because it needs the file list at the archive's end. */
 import zlib from 'node:zlib';
-import { type File, readFully } from '../../../../base/index.ts';
+import { readFully } from '../../../../base/files/read-write.ts';
+import type { File } from '../../../../base/index.ts';
 import { type ArchivedFile, chunksOf, inflate, ZipMethod } from './archives.ts';
 
 const SIGNATURE = Buffer.from('PK\x03\x04', 'latin1');

@@ -1,7 +1,8 @@
 /** Recognizes the files that backup tools put snapshots in, by their first bytes. */
 import { delimiter, isAbsolute, join } from 'node:path';
 import process from 'node:process';
-import { type FileSystem, isExecutable, readFully } from '../../../../base/index.ts';
+import { readFully } from '../../../../base/files/read-write.ts';
+import { type FileSystem, isExecutable } from '../../../../base/index.ts';
 
 /** Enough bytes to recognize a tar archive. */
 export const HEAD_BYTES = 512;
