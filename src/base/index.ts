@@ -19,7 +19,6 @@ export {
 } from './bytes.ts';
 export type { CancelSignal } from './cancel-signal.ts';
 export { type Clock, type Repetition, secondsSince, systemClock } from './clock.ts';
-export { closingQuote } from './closing-quote.ts';
 export { Deadline, type DeadlineSource } from './deadline.ts';
 export {
   allKeys,
@@ -30,7 +29,6 @@ export {
   rangeContains,
   singleKey,
 } from './etcd/key-range.ts';
-export { isExecutable } from './files/executable.ts';
 export { failUnlessFinished } from './process/exit-guard.ts';
 export type { File, FileInfo, FileSystem, OpenMode } from './files/files.ts';
 export { FileError, ifReadable, isDeniedFile, isMissingFile, statIfPermitted } from './files/file-errors.ts';
@@ -39,7 +37,6 @@ export { groupBy } from './group-by.ts';
 export { endFirstProcessOnSignals, isFirstProcess } from './process/first-process.ts';
 export { ignoresHangup, inheritingHangup, keepIgnoringHangup } from './process/hangup.ts';
 export { atTurnEnd, oneAtATime, soon } from './soon.ts';
-export { formatJson, type JsonInput, quoteJson } from './go/json.ts';
 export { maxInt64, maxUint64, parseBool, parseInt64, parseUint64 } from './go/number.ts';
 export { quote, quoteRune } from './go/quote.ts';
 export {
@@ -57,8 +54,6 @@ export {
 export { type LogEvent, logOf, type LogSink, type LogValue } from './log-event.ts';
 export { closing, fileError, isPresent, systemPath } from './files/system-files.ts';
 export { numberOf } from './number-of.ts';
-export { counted, plural } from './plural.ts';
-export { partitionPoint } from './partition-point.ts';
 export { escapeControls, printable, unprintable } from './printable.ts';
 export { chain, group, pipeline } from './advice/printed-chain.ts';
 export { asUtf8, decodeSavedText, isWideText, textDecoderFor, WIDE_TEXT, withoutByteOrderMark } from './saved-text.ts';
@@ -106,10 +101,8 @@ export { Timer } from './waiting/timer.ts';
 export { nextTurn, sleep, whenAborted, withinLimits } from './waiting/wait.ts';
 export { formatSize, parseSize } from './go/si-size.ts';
 export { asError, codeOf, isAggregateError, isError, messageOf, TextError, workError } from './text-error.ts';
-export { timeInName } from './files/time-in-name.ts';
 export { utf8Decode, utf8DecodeStrict, utf8Encode } from './utf8.ts';
 export { hasRawBytes, rawText, rawTextBytes } from './raw-text.ts';
 export { PROBE_NAME } from './etcd/probe-name.ts';
-export { HIDDEN_CONTENT, withoutKeyText } from './key-text.ts';
 export { ignoreUnusedSignals } from './process/unused-signals.ts';
 export { compareReleases, seriesOf } from './etcd/releases.ts';

@@ -1,5 +1,6 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { messageOf, withoutKeyText } from '../base/index.ts';
+import { messageOf } from '../base/index.ts';
+import { withoutKeyText } from '../base/key-text.ts';
 import { readTlsFile } from '../client/tls/tls-file.ts';
 import type { EtcdPki } from '../server/pki/index.ts';
 import type { ServerTls } from '../server/api/index.ts';

@@ -2,7 +2,8 @@
 import { readFileSync } from 'node:fs';
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { FileError, formatJson, InputLimitError, TextError } from '../../src/base/index.ts';
+import { formatJson } from '../../src/base/go/json.ts';
+import { FileError, InputLimitError, TextError } from '../../src/base/index.ts';
 import { OperationError } from '../../src/base/operation-error.ts';
 import { entryOf } from '../../src/cli/printers/decoded/entry.ts';
 import { decodedText } from '../../src/cli/printers/decoded/text.ts';

@@ -3,7 +3,6 @@ import { nodeFiles } from '../../base/files/node-files.ts';
 import {
   attempt,
   correction,
-  counted,
   etcdctl,
   hint,
   type Message,
@@ -14,6 +13,7 @@ import {
   type ShellCommand,
   shellWord,
 } from '../../base/index.ts';
+import { counted } from '../../base/plural.ts';
 import { hasDigest } from '../../offline/snapshot/source/digest.ts';
 import type { Init, RangeRequest } from '../../protocol/wire/index.ts';
 import type { Context } from '../program/context.ts';

@@ -1,5 +1,6 @@
 import { unquote } from '../../base/go/unquote.ts';
-import { closingQuote, messageOf, rawText } from '../../base/index.ts';
+import { closingQuote } from '../../base/closing-quote.ts';
+import { messageOf, rawText } from '../../base/index.ts';
 import { invalidInput } from '../errors/errors.ts';
 
 interface Word {

@@ -2,7 +2,6 @@
 import { tmpdir } from 'node:os';
 import { resolve as resolvePath } from 'node:path';
 import {
-  counted,
   type Detail,
   detailsOf,
   etcdctl,
@@ -16,6 +15,7 @@ import {
   warning,
   whenAborted,
 } from '../../base/index.ts';
+import { counted } from '../../base/plural.ts';
 import type { RunningSandbox, SandboxOptions } from '../../embed/sandbox/index.ts';
 import { chooseBackup } from '../command-parts/backup-folder.ts';
 import { orInterrupted } from '../command-parts/interruptible.ts';

@@ -1,4 +1,5 @@
-import { formatJson, type LogEvent, type LogSink } from '../../base/index.ts';
+import { formatJson } from '../../base/go/json.ts';
+import type { LogEvent, LogSink } from '../../base/index.ts';
 import type { Output } from './io.ts';
 
 /**

@@ -1,6 +1,7 @@
 /** The layouts of etcdctl 3.3 to 3.6, for scripts that read columns or lines by position. */
 import { trimSpace } from '../../base/go/space.ts';
-import { formatJson, printable } from '../../base/index.ts';
+import { formatJson } from '../../base/go/json.ts';
+import { printable } from '../../base/index.ts';
 import { maxOf } from '../../base/long-lists.ts';
 import type { SnapshotStatus } from '../../offline/snapshot/index.ts';
 import { answered } from './endpoints.ts';

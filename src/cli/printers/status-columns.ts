@@ -1,4 +1,5 @@
-import { formatSize, type JsonInput } from '../../base/index.ts';
+import type { JsonInput } from '../../base/go/json.ts';
+import { formatSize } from '../../base/index.ts';
 import type { StatusResponse } from '../../protocol/wire/index.ts';
 import { supports } from '../../protocol/wire/releases.ts';
 import type { EndpointStatus } from './endpoints.ts';

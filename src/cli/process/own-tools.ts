@@ -6,7 +6,8 @@ import { copyFileSync, existsSync, mkdtempSync, rmSync, symlinkSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import process from 'node:process';
-import { isExecutable, type Message, messageOf, shellQuote, warning } from '../../base/index.ts';
+import { isExecutable } from '../../base/files/executable.ts';
+import { type Message, messageOf, shellQuote, warning } from '../../base/index.ts';
 import type { ChildExit, ChildOptions } from '../io/io.ts';
 import { childExit } from './child.ts';
 

@@ -2,7 +2,8 @@
  * Refuses the words that Go's tools drop in silence: a surplus argument, and a flag with a typographic dash. A script may
  * rely on that leniency, but only in a line that Go accepts. The numbers come from the usage line, so that no command is left out.
  */
-import { counted, hint, type Message } from '../../base/index.ts';
+import { hint, type Message } from '../../base/index.ts';
+import { counted } from '../../base/plural.ts';
 import { badArgs } from '../errors/errors.ts';
 import type { FlagSpecs } from '../flags/index.ts';
 import { dashText, flagKeyOf, mistypedFlag } from '../flags/typographic-dash.ts';

@@ -1,6 +1,7 @@
 /** Describes requests, and encodes their paths and forms. */
 import type { Socket } from 'node:net';
-import { formatJson, type JsonInput, quote, rawTextBytes } from '../../base/index.ts';
+import { formatJson, type JsonInput } from '../../base/go/json.ts';
+import { quote, rawTextBytes } from '../../base/index.ts';
 import { V2Error } from './errors.ts';
 
 export interface V2Request {

@@ -2,7 +2,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isObject } from '../../base/is-object.ts';
 import { type JsonObject, type JsonValue, parseJson } from '../../base/parse-json.ts';
-import { attempt, formatJson } from '../../base/index.ts';
+import { formatJson } from '../../base/go/json.ts';
+import { attempt } from '../../base/index.ts';
 import { objectAt, objectsAt, textAt, valueAt } from './fields.ts';
 import type { DecodedValue } from './value.ts';
 

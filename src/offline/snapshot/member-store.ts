@@ -1,4 +1,5 @@
-import { assert, formatJson, type JsonInput } from '../../base/index.ts';
+import { formatJson, type JsonInput } from '../../base/go/json.ts';
+import { assert } from '../../base/index.ts';
 import { formatId } from '../../base/etcd/member-ids.ts';
 import { type MemberRecord, type V2Node, v2Node } from '../../storage/schema/index.ts';
 

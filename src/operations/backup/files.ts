@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { type FileSystem, timeInName, type Warning, warning } from '../../base/index.ts';
+import { timeInName } from '../../base/files/time-in-name.ts';
+import { type FileSystem, type Warning, warning } from '../../base/index.ts';
 
 /** A snapshot that `snapshot save --dir` has saved, as its name describes it. */
 export interface BackupFile {

@@ -1,5 +1,6 @@
 import { type JsonValue, parseJson } from '../../base/parse-json.ts';
-import { decodeSavedText, type FileSystem, formatJson, hint, messageOf } from '../../base/index.ts';
+import { formatJson } from '../../base/go/json.ts';
+import { decodeSavedText, type FileSystem, hint, messageOf } from '../../base/index.ts';
 import { readBytes, replacePrivateText } from '../../base/files/text-files.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { Position } from './position.ts';

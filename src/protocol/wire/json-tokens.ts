@@ -1,4 +1,6 @@
-import { closingQuote, quoteJson, TextError } from '../../base/index.ts';
+import { quoteJson } from '../../base/go/json.ts';
+import { closingQuote } from '../../base/closing-quote.ts';
+import { TextError } from '../../base/index.ts';
 
 /** The token of a value. For an object or an array, it is only the first character. */
 export interface Token {

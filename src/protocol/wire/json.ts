@@ -2,7 +2,7 @@
  * Formats messages as JSON like etcd's gateway: names as in the .proto files, 64-bit numbers as strings, bytes in
  * base64, enums by name, and no fields with zero values.
  */
-import { formatJson, type JsonInput } from '../../base/index.ts';
+import { formatJson, type JsonInput } from '../../base/go/json.ts';
 import { ENUMS, type FieldShape, MESSAGES } from './gen/schema.ts';
 
 /** The fields of a message by name. */

@@ -1,4 +1,5 @@
-import { compareBytes, concatBytes, partitionPoint } from '../../base/index.ts';
+import { compareBytes, concatBytes } from '../../base/index.ts';
+import { partitionPoint } from '../../base/partition-point.ts';
 
 /** The keys from `start`, inclusive, to `end`, exclusive. */
 interface Interval {

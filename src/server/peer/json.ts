@@ -1,5 +1,6 @@
 import { type JsonValue, parseJson } from '../../base/parse-json.ts';
-import { formatJson, type JsonInput, TextError } from '../../base/index.ts';
+import { formatJson, type JsonInput } from '../../base/go/json.ts';
+import { TextError } from '../../base/index.ts';
 import type { MemberVersions } from '../member/index.ts';
 import type { HashKVResponse, Member } from '../../protocol/wire/index.ts';
 import { PeerError } from './errors.ts';

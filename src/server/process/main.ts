@@ -15,8 +15,8 @@ import {
   messageOf,
   readLimitedFile,
   systemClock,
-  withoutKeyText,
 } from '../../base/index.ts';
+import { withoutKeyText } from '../../base/key-text.ts';
 import { MemberRemovedError, MemberStartError, SERVER_VERSION } from '../member/index.ts';
 import { SettingsError } from './check-settings.ts';
 import { configure } from './configure.ts';

@@ -1,5 +1,6 @@
 import { type JsonValue, parseJson } from '../../base/parse-json.ts';
-import { formatJson, TextError, utf8Decode, utf8Encode } from '../../base/index.ts';
+import { formatJson } from '../../base/go/json.ts';
+import { TextError, utf8Decode, utf8Encode } from '../../base/index.ts';
 import type { ConfState as WireConfState } from '../../protocol/wire/disk.ts';
 
 /** Raft's membership configuration: the ids of the members, grouped by role. */

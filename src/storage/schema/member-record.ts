@@ -1,5 +1,6 @@
 import { type JsonValue, parseJson } from '../../base/parse-json.ts';
-import { formatJson, TextError, utf8Decode, utf8Encode } from '../../base/index.ts';
+import { formatJson } from '../../base/go/json.ts';
+import { TextError, utf8Decode, utf8Encode } from '../../base/index.ts';
 
 /** A member of the cluster. Its name is empty until it has started for the first time. */
 export interface MemberRecord {

@@ -1,4 +1,4 @@
-import type { JsonInput } from '../../base/index.ts';
+import type { JsonInput } from '../../base/go/json.ts';
 
 const NEVER = '0001-01-01T00:00:00Z';
 

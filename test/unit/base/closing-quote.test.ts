@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { closingQuote } from '../../../src/base/index.ts';
+import { closingQuote } from '../../../src/base/closing-quote.ts';
 import { openQuote } from '../../../src/cli/command-parts/split-shell-args.ts';
 import { JsonTokens } from '../../../src/protocol/wire/json-tokens.ts';
 

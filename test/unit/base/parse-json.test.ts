@@ -1,7 +1,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseJson } from '../../../src/base/parse-json.ts';
-import { formatJson, TextError } from '../../../src/base/index.ts';
+import { formatJson } from '../../../src/base/go/json.ts';
+import { TextError } from '../../../src/base/index.ts';
 import { messageOf } from './testdata.ts';
 
 const nested = (depth: number): string => '['.repeat(depth) + ']'.repeat(depth);

@@ -1,12 +1,5 @@
-import {
-  hint,
-  type Message,
-  plural,
-  printable,
-  type ShellCommand,
-  type Warning,
-  warning,
-} from '../../../base/index.ts';
+import { hint, type Message, printable, type ShellCommand, type Warning, warning } from '../../../base/index.ts';
+import { plural } from '../../../base/plural.ts';
 import { Spool } from '../../../base/files/spool.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import {

@@ -1,4 +1,5 @@
-import { counted, equalBytes, type KeyRange, prefixRange, quote } from '../../../base/index.ts';
+import { equalBytes, type KeyRange, prefixRange, quote } from '../../../base/index.ts';
+import { counted } from '../../../base/plural.ts';
 import { failedWith } from '../../../client/index.ts';
 import { confirm } from '../../io/confirm.ts';
 import type { Context } from '../../program/context.ts';

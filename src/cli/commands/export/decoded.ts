@@ -1,4 +1,4 @@
-import { formatJson } from '../../../base/index.ts';
+import { formatJson } from '../../../base/go/json.ts';
 import { decoderFor } from '../../../ecosystem/kubernetes/index.ts';
 import { type DecodedLines, escapeUnsafe } from '../../../operations/export-import/index.ts';
 import { entryOf, type Members } from '../../printers/decoded/entry.ts';

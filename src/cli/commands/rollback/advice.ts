@@ -2,7 +2,8 @@
  * Builds the messages for a rollback that is refused, stops early or is incomplete, including the command to run next.
  */
 import { cause, type Detail, explained, hint, warning } from '../../../base/advice/message.ts';
-import { advice, correction, detailsOf, etcdctl, etcdutl, printable, timeInName } from '../../../base/index.ts';
+import { timeInName } from '../../../base/files/time-in-name.ts';
+import { advice, correction, detailsOf, etcdctl, etcdutl, printable } from '../../../base/index.ts';
 import { ClientError, hasReason } from '../../../client/index.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import {

@@ -1,15 +1,7 @@
 import { basename, dirname, resolve } from 'node:path';
 import { type JsonObject, type JsonValue, parseJson } from '../../../base/parse-json.ts';
-import {
-  advice,
-  decodeSavedText,
-  etcdctl,
-  formatJson,
-  hint,
-  messageOf,
-  type Warning,
-  warning,
-} from '../../../base/index.ts';
+import { formatJson } from '../../../base/go/json.ts';
+import { advice, decodeSavedText, etcdctl, hint, messageOf, type Warning, warning } from '../../../base/index.ts';
 import { withoutPassword } from '../../../base/etcd/endpoint-passwords.ts';
 import { expandHome } from '../environment.ts';
 import { type CliError, commandError } from '../../errors/errors.ts';

@@ -1,7 +1,9 @@
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { JsonObject } from '../../../base/parse-json.ts';
-import { equalBytes, formatJson, plural, printable } from '../../../base/index.ts';
+import { formatJson } from '../../../base/go/json.ts';
+import { equalBytes, printable } from '../../../base/index.ts';
+import { plural } from '../../../base/plural.ts';
 import {
   type DecodedValue,
   type Decoder,

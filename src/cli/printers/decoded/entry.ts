@@ -1,4 +1,5 @@
-import { type JsonInput, utf8DecodeStrict } from '../../../base/index.ts';
+import type { JsonInput } from '../../../base/go/json.ts';
+import { utf8DecodeStrict } from '../../../base/index.ts';
 import type { DecodedValue, Decoder } from '../../../ecosystem/kubernetes/index.ts';
 import type { KeyChange } from '../../../offline/snapshot/index.ts';
 import type { KeyValue } from '../../../protocol/wire/index.ts';

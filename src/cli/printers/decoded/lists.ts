@@ -1,4 +1,4 @@
-import { formatJson, type JsonInput } from '../../../base/index.ts';
+import { formatJson, type JsonInput } from '../../../base/go/json.ts';
 import type { ResponseHeader } from '../../../protocol/wire/index.ts';
 import type { PrinterOptions } from '../options.ts';
 import type { DecodedOptions, Printer } from '../printer.ts';

@@ -1,5 +1,5 @@
 /** A manifest becomes text as soon as it is built, because many decoded objects would not fit in memory. */
-import { formatJson } from '../../../base/index.ts';
+import { formatJson } from '../../../base/go/json.ts';
 import type { JsonObject } from '../../../base/parse-json.ts';
 import { collectGarbage } from '../../../base/process/garbage.ts';
 import type { Sink } from '../sink.ts';

@@ -1,4 +1,4 @@
-import { formatJson, type JsonInput } from '../../../base/index.ts';
+import { formatJson, type JsonInput } from '../../../base/go/json.ts';
 import { readsAsOtherType } from '../yaml-quoting.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { quoteJson } from '../../../base/index.ts';
+import { quoteJson } from '../../../base/go/json.ts';
 import { isSequence, type Sequence } from '../sequence.ts';
 import { isZero, type Shape, Struct } from '../shapes/index.ts';
 import type { Sink } from '../sink.ts';

@@ -1,5 +1,5 @@
 /** json/: prints one line of JSON per response, identical to the output of Go's encoding/json. */
-import { formatJson } from '../../../base/index.ts';
+import { formatJson } from '../../../base/go/json.ts';
 import { answered } from '../endpoints.ts';
 import type { PrinterOptions } from '../options.ts';
 import type { Printer } from '../printer.ts';

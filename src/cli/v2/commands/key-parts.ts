@@ -1,5 +1,6 @@
 /** What the commands for keys and the watches share: their first argument, their errors and their output. */
-import { formatJson, hint } from '../../../base/index.ts';
+import { formatJson } from '../../../base/go/json.ts';
+import { hint } from '../../../base/index.ts';
 import { type KeyEvent, type V2Client, V2Error } from '../../../client/v2/index.ts';
 import { type Call, missingArgument } from '../command.ts';
 import { serverError } from '../failures.ts';

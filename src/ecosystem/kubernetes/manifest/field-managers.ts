@@ -6,7 +6,8 @@
  * been created.
  */
 import type { JsonObject } from '../../../base/parse-json.ts';
-import { formatJson, shellQuote } from '../../../base/index.ts';
+import { formatJson } from '../../../base/go/json.ts';
+import { shellQuote } from '../../../base/index.ts';
 import { nameOf, objectsAt, textAt, valueAt } from '../fields.ts';
 import { type KubernetesRelease, releaseHas } from '../release.ts';
 

@@ -1,6 +1,6 @@
 import { isObject } from '../../../base/is-object.ts';
 import type { JsonObject, JsonValue } from '../../../base/parse-json.ts';
-import { formatJson } from '../../../base/index.ts';
+import { formatJson } from '../../../base/go/json.ts';
 import { groupKindOf, objectAt, objectsAt, remove, textAt, textsAt } from '../fields.ts';
 import { releaseText } from '../release.ts';
 import { type Draft, type ManifestOptions, removeAnnotations } from './draft.ts';

@@ -1,5 +1,6 @@
 import { type JsonObject, type JsonValue, parseJson } from '../../../base/parse-json.ts';
-import { attempt, formatJson, numberOf } from '../../../base/index.ts';
+import { formatJson } from '../../../base/go/json.ts';
+import { attempt, numberOf } from '../../../base/index.ts';
 import { groupKindOf, objectAt, objectsAt, remove, textAt, textsAt, valueAt } from '../fields.ts';
 import { releaseHas } from '../release.ts';
 import { type Draft, isSetByClient, removeAnnotations } from './draft.ts';

@@ -1,5 +1,6 @@
 /** Replaces the members in a raft snapshot with the one member of a backup. */
-import { formatJson, utf8Decode, utf8Encode } from '../../../base/index.ts';
+import { formatJson } from '../../../base/go/json.ts';
+import { utf8Decode, utf8Encode } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import { type JsonObject, type JsonValue, parseJson } from '../../../base/parse-json.ts';
 import { type MemberRecord, v2Node } from '../../../storage/schema/index.ts';

@@ -1,12 +1,12 @@
 import { resolve } from 'node:path';
 import { nodeFiles } from '../../../base/files/node-files.ts';
+import { timeInName } from '../../../base/files/time-in-name.ts';
 import {
   etcdctl,
   type FileSystem,
   formatSize,
   type Message,
   quote,
-  timeInName,
   type Warning,
   warning,
 } from '../../../base/index.ts';

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import { advice, etcdctl, formatJson, quote, shellWord } from '../../../base/index.ts';
+import { formatJson } from '../../../base/go/json.ts';
+import { advice, etcdctl, quote, shellWord } from '../../../base/index.ts';
 import { compareText, formatPeerUrlMap, parsePeerUrls, type PeerUrlMap } from '../../../base/etcd/peer-urls.ts';
 import type { Database } from '../../../storage/bbolt/index.ts';
 import { supports } from '../../../protocol/wire/releases.ts';

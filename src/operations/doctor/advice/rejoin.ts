@@ -1,5 +1,6 @@
 /** Turns a member's way back into fixes, with the steps that have to come first. None of them deletes data. */
 import { join } from 'node:path';
+import { timeInName } from '../../../base/files/time-in-name.ts';
 import {
   chain,
   etcdctl,
@@ -8,7 +9,6 @@ import {
   printable,
   type ShellCommand,
   systemCommand,
-  timeInName,
 } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import { START_FIRST } from '../../../base/advice/recovery-plan.ts';

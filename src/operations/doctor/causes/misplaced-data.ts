@@ -1,5 +1,6 @@
 /** A member that runs, or would start, on another store than its owner thinks. */
-import { advice, etcdctl, printable, systemCommand, timeInName } from '../../../base/index.ts';
+import { timeInName } from '../../../base/files/time-in-name.ts';
+import { advice, etcdctl, printable, systemCommand } from '../../../base/index.ts';
 import { isSetAside } from '../../../host/machine/facts/index.ts';
 import { mountStep, restartOfClients, saveFirst, storesText, switchToStore } from '../advice/other-data.ts';
 import { failure, forEach, warning } from '../cause.ts';

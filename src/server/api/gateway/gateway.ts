@@ -1,4 +1,5 @@
-import { messageOf, quoteJson, TextError } from '../../../base/index.ts';
+import { quoteJson } from '../../../base/go/json.ts';
+import { messageOf, TextError } from '../../../base/index.ts';
 import { type Call, type CallOptions, type Channel, GrpcError, StatusCode } from '../../../protocol/grpc/index.ts';
 import { messageFromJson } from '../../../protocol/wire/from-json.ts';
 import { messageToJson } from '../../../protocol/wire/json.ts';

@@ -1,4 +1,5 @@
-import { attempt, formatJson, messageOf } from '../../../base/index.ts';
+import { formatJson } from '../../../base/go/json.ts';
+import { attempt, messageOf } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import { alarmName, type MemberApi } from '../../member/index.ts';
 import type { Metrics } from '../../metrics/index.ts';

@@ -1,6 +1,7 @@
 import { isObject } from '../../../base/is-object.ts';
 import { type JsonValue, parseJson } from '../../../base/parse-json.ts';
-import { concatBytes, formatJson, TextError } from '../../../base/index.ts';
+import { formatJson } from '../../../base/go/json.ts';
+import { concatBytes, TextError } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import { InternalRaftRequest, StoreRequest } from '../../../protocol/wire/disk.ts';
 import type { Content } from './kind.ts';

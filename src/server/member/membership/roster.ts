@@ -1,6 +1,7 @@
 import type { BucketReader, Capture, Journal, Record } from '../../backend/index.ts';
 import { type JsonValue, parseJson } from '../../../base/parse-json.ts';
-import { compareBytes, formatJson, utf8Decode, utf8Encode } from '../../../base/index.ts';
+import { formatJson } from '../../../base/go/json.ts';
+import { compareBytes, utf8Decode, utf8Encode } from '../../../base/index.ts';
 import type { DowngradeState } from '../cluster-version.ts';
 import { parseVersion, type Version } from '../versions.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';

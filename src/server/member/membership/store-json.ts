@@ -1,4 +1,5 @@
-import { formatJson, utf8Encode } from '../../../base/index.ts';
+import { formatJson } from '../../../base/go/json.ts';
+import { utf8Encode } from '../../../base/index.ts';
 import { formatVersion, type MemberRecord, type V2Node, v2Node } from '../../../storage/schema/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import type { Roster } from './roster.ts';

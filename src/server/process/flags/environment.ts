@@ -1,4 +1,5 @@
-import { type LogEvent, quote, TextError, withoutKeyText } from '../../../base/index.ts';
+import { type LogEvent, quote, TextError } from '../../../base/index.ts';
+import { withoutKeyText } from '../../../base/key-text.ts';
 import { checkValue } from './check-value.ts';
 import { environmentName, everyFlag } from './table.ts';
 

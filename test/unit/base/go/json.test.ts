@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { AssertionFailure } from '../../../../src/base/assert.ts';
-import { formatJson, quoteJson } from '../../../../src/base/index.ts';
+import { formatJson, quoteJson } from '../../../../src/base/go/json.ts';
 import { fromHex, recorded } from '../testdata.ts';
 
 describe('quoteJson', () => {

@@ -254,10 +254,7 @@ describe('flattening', () => {
     await pairsOf('a: "{}"', { flatten: true, onWarning });
     await pairsOf('shop:\n  tls: {}\n  hosts: []\n', { flatten: true, onWarning });
     expect(warningsIn(onWarning.mock.calls)).toEqual([
-      [
-        expect.stringMatching(/: 2$/),
-        ['/shop/tls = {}', '/shop/hosts = []', expect.objectContaining({ kind: 'hint' })],
-      ],
+      [expect.stringMatching(/: 2$/), ['/shop/tls = {}', '/shop/hosts = []', expect.stringMatching(/^hint: /)]],
     ]);
   });
 

@@ -2,7 +2,8 @@
 import { delimiter, isAbsolute, join } from 'node:path';
 import process from 'node:process';
 import { readFully } from '../../../../base/files/read-write.ts';
-import { type FileSystem, isExecutable } from '../../../../base/index.ts';
+import { isExecutable } from '../../../../base/files/executable.ts';
+import type { FileSystem } from '../../../../base/index.ts';
 
 /** Enough bytes to recognize a tar archive. */
 export const HEAD_BYTES = 512;

@@ -1,10 +1,11 @@
 /** Findings about namespaces whose deletion is stuck, or that were removed without their objects. */
 import type { JsonObject } from '../../../../base/parse-json.ts';
+import { formatJson } from '../../../../base/go/json.ts';
+import { timeInName } from '../../../../base/files/time-in-name.ts';
 import {
   advice,
   byRoute,
   chain,
-  formatJson,
   formatMs,
   groupBy,
   kubectl,
@@ -13,7 +14,6 @@ import {
   type ShellCommand,
   shellQuote,
   shellWord,
-  timeInName,
 } from '../../../../base/index.ts';
 import { isTerminating, nameOf, objectsAt, textAt, textsAt } from '../../../../ecosystem/kubernetes/index.ts';
 import type { Detection } from '../../cause.ts';
