@@ -68,14 +68,14 @@ it.each([
   ['markCompacted', ['3.4.27', '3.5.10', '3.5.13', '3.5.14']],
   ['initialMemoryMapSize', ['3.5.14']],
 ])('a restore with %s imitates only the releases that have this flag', (flag, expected) => {
-  const invocation = { args: [], argsBeforeDash: undefined, given: new Set([flag]) };
   const matched = ['3.3.27', '3.4.26', '3.4.27', '3.5.9', '3.5.10', '3.5.13', '3.5.14'].filter((release) => {
     const replaces = readReplacedRelease({ env: { ETCDCTL_REPLACES: release } });
     const line = {
       io: fakeIo(),
       replaces,
       selected: { fullName: 'snapshot restore' },
-      parsed: { values: {}, invocation },
+      flags: {},
+      typed: new Map([[flag, true]]),
     };
     return withImitation(line as never).matchedRelease;
   });
