@@ -33,7 +33,6 @@ export { failUnlessFinished } from './process/exit-guard.ts';
 export type { File, FileInfo, FileSystem, OpenMode } from './files/files.ts';
 export { FileError, ifReadable, isDeniedFile, isMissingFile, statIfPermitted } from './files/file-errors.ts';
 export { formatDuration, formatMs, parseDuration } from './go/duration.ts';
-export { groupBy } from './group-by.ts';
 export { endFirstProcessOnSignals, isFirstProcess } from './process/first-process.ts';
 export { ignoresHangup, inheritingHangup, keepIgnoringHangup } from './process/hangup.ts';
 export { atTurnEnd, oneAtATime, soon } from './soon.ts';
@@ -53,9 +52,7 @@ export {
 } from './limited-input.ts';
 export { type LogEvent, logOf, type LogSink, type LogValue } from './log-event.ts';
 export { closing, fileError, isPresent, systemPath } from './files/system-files.ts';
-export { numberOf } from './number-of.ts';
 export { escapeControls, printable, unprintable } from './printable.ts';
-export { chain, group, pipeline } from './advice/printed-chain.ts';
 export { asUtf8, decodeSavedText, isWideText, textDecoderFor, WIDE_TEXT, withoutByteOrderMark } from './saved-text.ts';
 export {
   type Advice,

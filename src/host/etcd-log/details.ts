@@ -1,5 +1,5 @@
 /** Takes names and figures out of an entry, from zap's fields or from the text of older releases. */
-import { numberOf } from '../../base/index.ts';
+import { numberOf } from '../../base/number-of.ts';
 import type { Entry } from './entry.ts';
 import type { Details, Identity } from './log.ts';
 import { quoteLine } from './quote.ts';

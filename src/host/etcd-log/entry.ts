@@ -1,5 +1,5 @@
 /** Parses the formats of etcd's loggers, and tells etcd's lines from the lines of other programs. */
-import { numberOf } from '../../base/index.ts';
+import { numberOf } from '../../base/number-of.ts';
 import { distinctive, packageName } from './rules.ts';
 import { FULL_TIME, hasZone, parseFullTime } from './times.ts';
 import { parseObject, type Unwrapped, unescaped } from './wrappers.ts';

@@ -1,5 +1,5 @@
 /** Removes the layers that runtimes, the journal, log viewers and people put around a line. */
-import { numberOf } from '../../base/index.ts';
+import { numberOf } from '../../base/number-of.ts';
 import { FULL_TIME, hasZone, parseFullTime, parseSyslogTime } from './times.ts';
 
 export interface Unwrapped {

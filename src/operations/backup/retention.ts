@@ -1,5 +1,5 @@
 import { DAY_MS } from '../../base/day.ts';
-import { groupBy } from '../../base/index.ts';
+import { groupBy } from '../../base/group-by.ts';
 import type { BackupFile } from './files.ts';
 
 /** How many snapshots to keep. If all fields are 0, no snapshot is removed. */

@@ -1,4 +1,5 @@
-import { groupBy, latin1, NO_BYTES, type Warning } from '../../base/index.ts';
+import { groupBy } from '../../base/group-by.ts';
+import { latin1, NO_BYTES, type Warning } from '../../base/index.ts';
 import { collectGarbage } from '../../base/process/garbage.ts';
 import { List } from '../../base/list.ts';
 import { memorySpool, type Spool } from '../../base/files/spool.ts';

@@ -1,6 +1,6 @@
 import type { JsonObject } from '../../base/parse-json.ts';
+import { groupBy } from '../../base/group-by.ts';
 import {
-  groupBy,
   type KeyRange,
   type Message,
   nextTurn,

@@ -1,12 +1,5 @@
-import {
-  type Advice,
-  equalBytes,
-  formatSize,
-  pipeline,
-  printable,
-  shellWord,
-  utf8Decode,
-} from '../../../base/index.ts';
+import { pipeline } from '../../../base/advice/printed-chain.ts';
+import { type Advice, equalBytes, formatSize, printable, shellWord, utf8Decode } from '../../../base/index.ts';
 import type { ListEntry } from '../../../operations/list/index.ts';
 import { displayWidth } from '../../printers/table/width.ts';
 import type { Change } from '../activity.ts';

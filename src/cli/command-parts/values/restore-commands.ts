@@ -1,12 +1,10 @@
 /** Builds the suggested commands that recreate Kubernetes objects from their manifests. */
+import { chain, group, pipeline } from '../../../base/advice/printed-chain.ts';
 import {
   advice,
   type Advice,
-  chain,
-  group,
   kubectl,
   kubectlScriptRunner,
-  pipeline,
   printable,
   type PrintedFlags,
   shell,

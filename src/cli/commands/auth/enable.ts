@@ -1,7 +1,7 @@
 import { type AuthApi, type CallBounds, failedWith } from '../../../client/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import { exactly } from '../../command-parts/arguments.ts';
-import { chain } from '../../../base/index.ts';
+import { chain } from '../../../base/advice/printed-chain.ts';
 
 /** Enables authentication. If the root user lacks the root role, grants it first, as etcdctl does. */
 async function enable(auth: AuthApi, bounds: CallBounds): Promise<void> {

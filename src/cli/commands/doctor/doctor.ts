@@ -39,7 +39,8 @@ import { connectionError, namesCause } from './connection-error.ts';
 import { givenRecords } from './given-log.ts';
 import { localDoctorCommand } from './local-hint.ts';
 import { doctorTarget } from './metrics-target.ts';
-import { advice, askedFlags, pipeline, warning } from '../../../base/index.ts';
+import { pipeline } from '../../../base/advice/printed-chain.ts';
+import { advice, askedFlags, warning } from '../../../base/index.ts';
 
 const flags = {
   hash: bool(false, "compare the members' data even where that is not cheap (reads each entire database)"),

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { mapAdvice, stepByStep } from '../../../base/advice/advice.ts';
+import { chain } from '../../../base/advice/printed-chain.ts';
 import {
   advice,
   type Advice,
-  chain,
   type Detail,
   etcdctlAt,
   etcdutl,

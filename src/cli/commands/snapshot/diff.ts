@@ -1,5 +1,6 @@
 import { hint, warning } from '../../../base/advice/message.ts';
-import { etcdctl, etcdutl, type KeyRange, pipeline, prefixRange, printable } from '../../../base/index.ts';
+import { pipeline } from '../../../base/advice/printed-chain.ts';
+import { etcdctl, etcdutl, type KeyRange, prefixRange, printable } from '../../../base/index.ts';
 import { decoderFor } from '../../../ecosystem/kubernetes/index.ts';
 import { damageOf } from '../../../offline/snapshot/errors.ts';
 import { diffKeys, hasKeysIn, type KeyChange, type LiveKey } from '../../../offline/snapshot/index.ts';

@@ -1,4 +1,5 @@
-import { chain, etcdutl, group, type KeyRange, pipeline, type PrintedFlags } from '../../../base/index.ts';
+import { chain, group, pipeline } from '../../../base/advice/printed-chain.ts';
+import { etcdutl, type KeyRange, type PrintedFlags } from '../../../base/index.ts';
 import {
   type Database,
   liveKeys,

@@ -1,5 +1,6 @@
 /** The short table of `endpoint status` for a person, because all sixteen columns do not fit a terminal. */
-import { formatSize, groupBy, printable } from '../../../base/index.ts';
+import { groupBy } from '../../../base/group-by.ts';
+import { formatSize, printable } from '../../../base/index.ts';
 import { hasReason } from '../../../client/index.ts';
 import type { StatusResponse } from '../../../protocol/wire/index.ts';
 import { answered, type EndpointStatus } from '../endpoints.ts';

@@ -1,6 +1,7 @@
 /** Jobs that users try as a command or a flag of their own, and how each job is done. docs/guides/keys.md has the recipes. */
 import { type Detail, hint, type Message } from '../../../base/advice/message.ts';
-import { type Advice, chain, etcdctl, pipeline, type ShellCommand } from '../../../base/index.ts';
+import { chain, pipeline } from '../../../base/advice/printed-chain.ts';
+import { type Advice, etcdctl, type ShellCommand } from '../../../base/index.ts';
 import type { FlagSpecs } from '../../flags/index.ts';
 
 const search = (): ShellCommand => pipeline(etcdctl`export PREFIX --decode`, 'grep -F TEXT');

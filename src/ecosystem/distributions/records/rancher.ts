@@ -1,5 +1,6 @@
 /** k3s, and RKE2, which is built from k3s and has the same files and flags. */
-import { chain, inline, joinAdvice, shell, shellWord } from '../../../base/index.ts';
+import { chain } from '../../../base/advice/printed-chain.ts';
+import { inline, joinAdvice, shell, shellWord } from '../../../base/index.ts';
 import type { DistributionRecord, GeneratedSettings, OwnRestore, Renewal } from '../record.ts';
 
 type Program = 'k3s' | 'rke2';

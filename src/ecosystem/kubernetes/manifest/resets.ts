@@ -1,6 +1,7 @@
 import { type JsonObject, type JsonValue, parseJson } from '../../../base/parse-json.ts';
 import { formatJson } from '../../../base/go/json.ts';
-import { attempt, numberOf } from '../../../base/index.ts';
+import { attempt } from '../../../base/index.ts';
+import { numberOf } from '../../../base/number-of.ts';
 import { groupKindOf, objectAt, objectsAt, remove, textAt, textsAt, valueAt } from '../fields.ts';
 import { releaseHas } from '../release.ts';
 import { type Draft, isSetByClient, removeAnnotations } from './draft.ts';

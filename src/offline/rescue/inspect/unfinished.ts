@@ -1,6 +1,7 @@
 /** Recognizes the files left by an unfinished restore, join or snapshot. They look damaged, but are not. */
 import { join, resolve } from 'node:path';
-import { advice, chain, etcdctlAt, etcdutl, type FileSystem, inline, systemCommand } from '../../../base/index.ts';
+import { chain } from '../../../base/advice/printed-chain.ts';
+import { advice, etcdctlAt, etcdutl, type FileSystem, inline, systemCommand } from '../../../base/index.ts';
 import { BboltError } from '../../../storage/bbolt/index.ts';
 import { type DataDirPaths, isSnapFileName, KEY_BUCKET } from '../../../storage/schema/index.ts';
 import { readSnapFile, WalError } from '../../../storage/wal/index.ts';

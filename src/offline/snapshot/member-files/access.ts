@@ -3,8 +3,8 @@
  * can open.
  */
 import { basename, dirname, join, resolve } from 'node:path';
+import { chain } from '../../../base/advice/printed-chain.ts';
 import {
-  chain,
   type FileInfo,
   type FileSystem,
   ifReadable,

@@ -3,7 +3,8 @@
  * recent.
  */
 import { basename, dirname } from 'node:path';
-import { groupBy, statIfPermitted } from '../../../base/index.ts';
+import { groupBy } from '../../../base/group-by.ts';
+import { statIfPermitted } from '../../../base/index.ts';
 import { pushAll } from '../../../base/long-lists.ts';
 import { localDisk } from '../disk.ts';
 import { isNamedItself, withAges } from './ages.ts';

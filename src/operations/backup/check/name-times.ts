@@ -3,7 +3,7 @@
  * ambiguous date such as 05-06 is in May or in June.
  */
 import { DAY_MS } from '../../../base/day.ts';
-import { groupBy } from '../../../base/index.ts';
+import { groupBy } from '../../../base/group-by.ts';
 import { findDate, type Reading, type Times, WRITING_MS } from './dates.ts';
 import { formOf } from './names.ts';
 

@@ -1,7 +1,8 @@
 /** Judges the backups of one path as a series: does a restore of the newest backup give recent data? */
 import { basename } from 'node:path';
 import { DAY_MS } from '../../../base/day.ts';
-import { formatMs, groupBy, messageOf } from '../../../base/index.ts';
+import { groupBy } from '../../../base/group-by.ts';
+import { formatMs, messageOf } from '../../../base/index.ts';
 import { pushAll } from '../../../base/long-lists.ts';
 import { splitIntoClusters } from './clusters.ts';
 import { compareWithEarlier, findStalledRevision } from './compare.ts';

@@ -4,7 +4,7 @@
  * show that they were made at other times.
  */
 import { DAY_MS } from '../../../base/day.ts';
-import { groupBy } from '../../../base/index.ts';
+import { groupBy } from '../../../base/group-by.ts';
 import { findDate, type NamedDate } from './dates.ts';
 import { COPY_WINDOW_MS } from './lineages.ts';
 import type { NamedFile } from './name-times.ts';

@@ -1,15 +1,8 @@
 /** Turns a member's way back into fixes, with the steps that have to come first. None of them deletes data. */
 import { join } from 'node:path';
 import { timeInName } from '../../../base/files/time-in-name.ts';
-import {
-  chain,
-  etcdctl,
-  etcdctlAt,
-  flagWord,
-  printable,
-  type ShellCommand,
-  systemCommand,
-} from '../../../base/index.ts';
+import { chain } from '../../../base/advice/printed-chain.ts';
+import { etcdctl, etcdctlAt, flagWord, printable, type ShellCommand, systemCommand } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import { START_FIRST } from '../../../base/advice/recovery-plan.ts';
 import {

@@ -1,5 +1,6 @@
 /** Compares the hashes of the members' data at the latest revision that all of them have. */
-import { groupBy, sleep } from '../../../base/index.ts';
+import { groupBy } from '../../../base/group-by.ts';
+import { sleep } from '../../../base/index.ts';
 import { hasReason } from '../../../client/index.ts';
 import { followsLeader } from '../../cluster/index.ts';
 import { answeringStates, answeringVoters, derived, type Facts } from './facts.ts';

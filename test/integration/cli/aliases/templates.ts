@@ -24,7 +24,7 @@ export const joinedByHand = (nodes: readonly ts.Node[]): string[] =>
 export function chainsByFile(nodes: readonly ts.Node[]): Record<string, number> {
   const counts: Record<string, number> = {};
   for (const node of nodes.filter(ts.isCallExpression)) {
-    if (/^(chain|pipeline)$/.test(node.expression.getText()) && node.getSourceFile().text.includes('/base/index.ts'))
+    if (/^(chain|pipeline)$/.test(node.expression.getText()) && node.getSourceFile().text.includes('/printed-chain.ts'))
       if (!NO_TEMPLATES.test(fileOf(node))) counts[fileOf(node)] = (counts[fileOf(node)] ?? 0) + 1;
   }
   return counts;

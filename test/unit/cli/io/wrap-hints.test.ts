@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { cause, type Detail, etcdctl, explained, hint, inline, pipeline } from '../../../../src/base/index.ts';
+import { pipeline } from '../../../../src/base/advice/printed-chain.ts';
+import { cause, type Detail, etcdctl, explained, hint, inline } from '../../../../src/base/index.ts';
 import { textOf } from '../../../support/advice.ts';
 import { fakeIo, fakeRun } from '../../../support/fakes/fake-io.ts';
 

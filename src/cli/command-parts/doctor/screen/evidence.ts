@@ -1,5 +1,6 @@
 /** Turns the evidence about a member into the rows of a terminal. */
-import { formatSize, groupBy } from '../../../../base/index.ts';
+import { groupBy } from '../../../../base/group-by.ts';
+import { formatSize } from '../../../../base/index.ts';
 import { roughDuration } from '../../../../base/rough-duration.ts';
 import type { DataEvidence, MemberEvidence, PortUse, QuotedLine } from '../../../../operations/doctor/report.ts';
 import { NEED, type Row } from './rows.ts';

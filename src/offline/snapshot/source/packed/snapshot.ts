@@ -1,9 +1,9 @@
 /** Extracts the single snapshot from a stream or a packed file. */
 import { dirname, join } from 'node:path';
+import { chain } from '../../../../base/advice/printed-chain.ts';
 import {
   advice,
   type Advice,
-  chain,
   etcdutl,
   type FileSystem,
   onRelease,

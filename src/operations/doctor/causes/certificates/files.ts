@@ -1,5 +1,6 @@
 /** Certificate files that etcd cannot load, or does not use. */
-import { chain, systemCommand } from '../../../../base/index.ts';
+import { chain } from '../../../../base/advice/printed-chain.ts';
+import { systemCommand } from '../../../../base/index.ts';
 import { onItsHost } from '../../advice/reach.ts';
 import { withRenewal } from '../../advice/renewal.ts';
 import { type Detection, failure, forEach, when } from '../../cause.ts';

@@ -2,14 +2,13 @@
 import type { JsonObject } from '../../../../base/parse-json.ts';
 import { formatJson } from '../../../../base/go/json.ts';
 import { timeInName } from '../../../../base/files/time-in-name.ts';
+import { chain, pipeline } from '../../../../base/advice/printed-chain.ts';
+import { groupBy } from '../../../../base/group-by.ts';
 import {
   advice,
   byRoute,
-  chain,
   formatMs,
-  groupBy,
   kubectl,
-  pipeline,
   shell,
   type ShellCommand,
   shellQuote,
