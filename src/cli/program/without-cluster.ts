@@ -34,7 +34,7 @@ function offlineSettings(invocation: Invocation): Partial<Settings> {
   const { flags, typed, responses } = invocation;
   return {
     // Most commands of etcdutl lack this flag.
-    yes: flags['yes'] === true,
+    yes: flags.yes ?? false,
     ...(typed.has('commandTimeout') && { commandTimeoutMs: flags.commandTimeout }),
     ...(typed.has('dialTimeout') && { client: { ...defaultSettings.client, dialTimeoutMs: flags.dialTimeout } }),
     ...(responses.length > 0 && offlineOutput(invocation)),

@@ -18,7 +18,7 @@ const MAX_PHRASE_LENGTH = Math.max(...phrases.map(({ length }) => length));
 const byBeginning = new Map<string, Set<string>>();
 for (const phrase of phrases) {
   const beginning = phrase.slice(0, MIN_TELLING_LENGTH);
-  byBeginning.set(beginning, (byBeginning.get(beginning) ?? new Set<string>()).add(phrase));
+  byBeginning.getOrInsert(beginning, new Set()).add(phrase);
 }
 
 /**

@@ -98,8 +98,7 @@ export class Side {
   #read<T extends { readonly header: ResponseHeader | undefined }>(
     request: (kv: Client['kv'], bounds: CallBounds, isRetry: boolean) => Promise<T>,
   ): Promise<T> {
-    const when = (error: unknown): boolean => error instanceof SideError && isLate(error.cause);
-    return retry({ attempts: MAX_READ_ATTEMPTS, when }, (attempt) =>
+    return retry({ attempts: MAX_READ_ATTEMPTS, when: isUnanswered }, (attempt) =>
       this.kv((kv, bounds) => request(kv, bounds, attempt > 1)),
     );
   }
@@ -146,3 +145,5 @@ export class Side {
     return { revision, count, keys: eachKey(readAhead(pages, this.#options.spool)) };
   }
 }
+
+const isUnanswered = (error: unknown): boolean => error instanceof SideError && isLate(error.cause);

@@ -1,5 +1,5 @@
 /** Connects to etcd as the node's API server does: at its URLs, and with its certificate files. */
-import { attempt, Deadline, PROBE_NAME } from '../../../base/index.ts';
+import { attempt, Deadline, PROBE_NAME, onRelease } from '../../../base/index.ts';
 import { type ClientConfig, ClientError, openClient, type TlsFiles } from '../../../client/index.ts';
 import { acceptsConnections } from '../../../client/inspect/index.ts';
 import { findApiServer, isInNodeNetwork } from '../../../host/machine/examine/index.ts';
@@ -67,6 +67,7 @@ async function tryOnce(config: ClientConfig): Promise<string | undefined> {
       failed.abort();
     },
   });
+  using _client = onRelease(() => client.close());
   try {
     await client.cluster.memberList(
       { linearizable: false },
@@ -77,7 +78,5 @@ async function tryOnce(config: ClientConfig): Promise<string | undefined> {
     // Any answer shows that the connection works.
     if (!(error instanceof ClientError) || error.obstacle === undefined) return undefined;
     return refusal ?? error.explanations[0]?.cause ?? error.message;
-  } finally {
-    client.close();
   }
 }

@@ -70,12 +70,8 @@ export async function inspectDataDirs(
 ): Promise<Inspections> {
   const inspected: Inspected[] = [];
   for (const target of targets) {
-    const work = new Workspace(dependencies);
-    try {
-      inspected.push(await inspect(work, target, lockTimeoutMs));
-    } finally {
-      work.close();
-    }
+    using work = new Workspace(dependencies);
+    inspected.push(await inspect(work, target, lockTimeoutMs));
   }
   const situations = inspected.map(({ situation }) => situation);
   const members = inspected.map(({ situation, ...member }): Inspection => {

@@ -184,12 +184,8 @@ function* assess(job: Job, result: Candidate, source: Remains | undefined, paths
   const isComplete = !doubts.some(
     ({ kind }) => kind === 'root' || kind === 'log' || (kind === 'entries' && mayHaveGap),
   );
-  const texts = [
-    ...(yield* settleAuth(job, result, source, isComplete)),
-    ...(result.warnings ?? []),
-    ...correctMembers(job, buckets, v2.members),
-    ...archiveWarnings(job, doubts),
-  ];
+  const texts = [...(yield* settleAuth(job, result, source, isComplete)), ...(result.warnings ?? [])];
+  texts.push(...correctMembers(job, buckets, v2.members), ...archiveWarnings(job, doubts));
   const warnings: Message[] = texts.map((text) => warning`${text}`);
   const laterRelease = source?.laterRelease ?? buckets.laterRelease;
   if (laterRelease !== undefined) warnings.push(warning`the files were ${laterReleaseText(laterRelease)}`);

@@ -55,7 +55,7 @@ describe('resolveAlarms', () => {
       .set({ status: STATUS_OF_33 });
     const advice: unknown[] = [];
     const onProgress = (event: ResolveEvent): void =>
-      void (event.kind === 'warning' && advice.push([textOf(event.text), cluster.changes.length]));
+      void (event.kind === 'reminder' && advice.push([textOf(event.text), cluster.changes.length]));
     const dependencies = { ...cluster.dependencies(), timeoutMs: undefined, onProgress };
     await finish(resolveAlarms(dependencies, cluster.directory(), { keep: 0n, maxUsage: 80, isDryRun: false }));
     expect(advice).toEqual([[expect.stringContaining('Keep a snapshot'), 0]]);

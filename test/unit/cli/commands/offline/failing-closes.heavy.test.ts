@@ -34,8 +34,9 @@ it.each(COMMANDS)('if a call on a file and then its close fail, %s reports the c
   const run = async (at: number, fault: FileFault) => {
     for (const name of scratch.names()) scratch.remove(name);
     const path = await prepare();
-    const { result } = await withFailingCall({ at, fault }, () => runOffline('etcdutl', words(path)));
-    return { code: result.code, messages: messagesOf(result.out + result.err).slice(0, 1) };
+    const { result, calls } = await withFailingCall({ at, fault }, () => runOffline('etcdutl', words(path)));
+    const [operation] = calls[at]?.split(' ') ?? [];
+    return { operation, code: result.code, messages: messagesOf(result.out + result.err).slice(0, 1) };
   };
   for (const name of scratch.names()) scratch.remove(name);
   const path = await prepare();
@@ -44,8 +45,11 @@ it.each(COMMANDS)('if a call on a file and then its close fail, %s reports the c
   for (const [at, call] of calls.entries()) {
     const alone = await run(at, 'once');
     if (alone.code === 0 || alone.messages.length === 0) continue;
+    const both = await run(at, 'with close');
+    // A slow run reports its progress, which takes further calls.
+    if (both.operation !== alone.operation) continue;
     failures++;
-    expect.soft(await run(at, 'with close'), `${at} ${call}`).toEqual(alone);
+    expect.soft(both, `${at} ${call}`).toEqual(alone);
   }
   expect(failures).toBeGreaterThan(2);
 });
