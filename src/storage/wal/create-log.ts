@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
 import { discardTree, makeDirectoriesDurably } from '../../base/files/directories.ts';
-import type { FileSystem } from '../../base/index.ts';
+import { type FileSystem, workError } from '../../base/index.ts';
 import { segmentFileName } from '../schema/index.ts';
 import { WalError } from './errors.ts';
 import { EMPTY_SNAPSHOT, encodeHardState, encodeSnapshotMark, type SnapshotMark } from './messages.ts';
@@ -38,7 +38,7 @@ function createSegment(files: FileSystem, directory: string, log: NewLog): void 
     files.syncDirectory(directory);
   } catch (error) {
     discardTree(files, made);
-    throw error;
+    throw workError(error);
   }
 }
 
@@ -55,7 +55,7 @@ function createDirectory(files: FileSystem, directory: string, log: NewLog): voi
     files.syncDirectory(dirname(directory));
   } catch (error) {
     discardTree(files, made);
-    throw error;
+    throw workError(error);
   }
 }
 

@@ -1,5 +1,5 @@
 import { readFully, writeFully } from '../../base/files/read-write.ts';
-import type { FileSystem, LogSink } from '../../base/index.ts';
+import { type FileSystem, type LogSink, workError } from '../../base/index.ts';
 import { WalError } from './errors.ts';
 import { listSegments, type Segments } from './names.ts';
 import { RecordReader, type TornTail } from './record-reader.ts';
@@ -24,15 +24,19 @@ export function repairLog(files: FileSystem, directory: string, log: LogSink = (
   const segments = listSegments(files, directory);
   const last = segments.at(-1) ?? segments[0];
   log({ level: 'info', message: 'repairing', fields: { path: last.path } });
-  const { torn, hasStart } = readToEnd(files, last);
-  if (!torn) return undefined;
-  if (torn.offset === 0 && segments.length === 1)
-    throw new WalError('corrupt', 'wal: no whole record in the log', torn);
-  if (!hasStart) throw new WalError('corrupt', 'wal: the first records of the log are damaged', torn);
-  const brokenPath = freePath(files, `${last.path}.broken`);
-  cutOff(files, directory, torn, brokenPath);
-  log({ level: 'info', message: 'repaired', fields: { path: last.path, error: 'unexpected EOF' } });
-  return { torn, brokenPath };
+  try {
+    const { torn, hasStart } = readToEnd(files, last);
+    if (!torn) return undefined;
+    if (torn.offset === 0 && segments.length === 1)
+      throw new WalError('corrupt', 'wal: no whole record in the log', torn);
+    if (!hasStart) throw new WalError('corrupt', 'wal: the first records of the log are damaged', torn);
+    const brokenPath = freePath(files, `${last.path}.broken`);
+    cutOff(files, directory, torn, brokenPath);
+    log({ level: 'info', message: 'repaired', fields: { path: last.path, error: 'unexpected EOF' } });
+    return { torn, brokenPath };
+  } catch (error) {
+    throw workError(error);
+  }
 }
 
 function readToEnd(files: FileSystem, segment: Segments[number]): { torn: TornTail | undefined; hasStart: boolean } {
