@@ -1,5 +1,5 @@
 /** Times in findings. */
-import { timeInName } from '../../base/index.ts';
+import { timeInName } from '../../base/files/time-in-name.ts';
 import type { Position } from '../../host/etcd-log/index.ts';
 
 export const timeText = (time: Date): string => time.toISOString().replace(/\.\d+Z$/, 'Z');

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { mapAdvice, stepByStep } from '../../../base/advice/advice.ts';
 import { chain } from '../../../base/advice/printed-chain.ts';
+import { timeInName } from '../../../base/files/time-in-name.ts';
 import {
   advice,
   type Advice,
@@ -11,7 +12,6 @@ import {
   joinAdvice,
   printable,
   systemCommand,
-  timeInName,
   warning,
   withPrefix,
 } from '../../../base/index.ts';

@@ -1,15 +1,8 @@
 /** Names the data that lies elsewhere on this host, and says how to use it. */
 import { join } from 'node:path';
-import {
-  chain,
-  etcdctl,
-  etcdctlAt,
-  formatSize,
-  printable,
-  shell,
-  systemCommand,
-  timeInName,
-} from '../../../base/index.ts';
+import { chain } from '../../../base/advice/printed-chain.ts';
+import { timeInName } from '../../../base/files/time-in-name.ts';
+import { etcdctl, etcdctlAt, formatSize, printable, shell, systemCommand } from '../../../base/index.ts';
 import { givenValueOf, type LocalNode, type OtherStore, valueOf } from '../../../host/machine/facts/index.ts';
 import { supports } from '../../../protocol/wire/releases.ts';
 import type { Facts } from '../evidence/facts.ts';

@@ -1,14 +1,7 @@
 /** The node's data directory, and the file system that it is on. */
-import {
-  chain,
-  etcdctl,
-  etcdctlAt,
-  etcdutl,
-  formatSize,
-  printable,
-  systemCommand,
-  timeInName,
-} from '../../../base/index.ts';
+import { chain } from '../../../base/advice/printed-chain.ts';
+import { timeInName } from '../../../base/files/time-in-name.ts';
+import { etcdctl, etcdctlAt, etcdutl, formatSize, printable, systemCommand } from '../../../base/index.ts';
 import { dataFaultsOf } from '../../../ecosystem/upgrade/index.ts';
 import { RESTART_KUBERNETES } from '../advice/other-data.ts';
 import { rejoining } from '../advice/rejoin.ts';

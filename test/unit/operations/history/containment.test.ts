@@ -4,7 +4,7 @@ import { openStoredHistory } from '../../../../src/offline/rescue/index.ts';
 import { measureContainment } from '../../../../src/operations/history/index.ts';
 import { dataDirPaths } from '../../../../src/storage/schema/index.ts';
 import type { MemoryFiles } from '../../../support/fakes/memory-files.ts';
-import { DB, dependenciesOf, Log, put } from '../../offline/rescue/fixture.ts';
+import { DB, dependenciesOf, Log, put } from '../../../support/offline/rescue-fixture.ts';
 import { FakeStore } from './fake-store.ts';
 
 /** The log of one of three members, which has committed /k/a, /k/b and /k/c at index 6 and revision 4. */
