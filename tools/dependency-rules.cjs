@@ -145,7 +145,7 @@ const otherEntries = [
   // The index exports only types and enum values. Codecs, JSON and errors are imported directly where they are used.
   '^src/protocol/wire/(services/)?[^/]+\\.ts$',
   // The offline commands that scripts run most often load only their own part.
-  '^src/offline/snapshot/(read/(hash-kv|position|status)|source/(database-source|digest|packed/formats)|verify/verify)\\.ts$',
+  '^src/offline/snapshot/(read/(hash-kv|position|status)|source/(database-source|digest|packed/(age|formats))|verify/verify)\\.ts$',
   '^src/offline/rescue/open-keys\\.ts$',
   // Telling damage from other failures needs only the classes of the errors.
   '^src/(offline/snapshot|storage/(bbolt|wal))/errors\\.ts$',
@@ -207,6 +207,7 @@ const packagesOf = {
   '@noble/ciphers': ['kubernetes'],
   diff: ['cli'],
   re2js: ['operations'],
+  'age-encryption': ['snapshot'],
   yauzl: ['snapshot'],
   'modern-tar': ['snapshot'],
   bcryptjs: ['auth'],

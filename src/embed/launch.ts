@@ -1,6 +1,7 @@
 import { randomBytes, randomInt } from 'node:crypto';
 import { messageOf, nextTurn, workError } from '../base/index.ts';
 import { withTimeLimit } from '../base/waiting/time-limit.ts';
+import { DEFAULT_MAX_REQUEST_BYTES } from '../server/member/index.ts';
 import type { EtcdPki } from '../server/pki/index.ts';
 import { message } from '../server/raft/index.ts';
 import { ClusterEnvironment } from './cluster-environment.ts';
@@ -79,8 +80,9 @@ export interface LaunchDeps {
  */
 export async function launch(options: ClusterOptions, deps: LaunchDeps): Promise<EmbeddedCluster> {
   const { signal } = deps;
-  const settings = settingsOf(options, randomInt(SEEDS));
+  const given = settingsOf(options, randomInt(SEEDS));
   const entries = deps.firstKeys ?? (await keysOfData(options, signal));
+  const settings = withRoomFor(entries, given);
   const tls = await clusterTls(options.tls, async () => deps.pki ?? newPki(settings));
   const { isSingleMember = false } = deps;
   const environment = new ClusterEnvironment(settings, await openClusterStorage(settings, isSingleMember), {
@@ -112,6 +114,16 @@ export async function launch(options: ClusterOptions, deps: LaunchDeps): Promise
     await cluster.stop().catch(() => undefined);
     throw new StartError(text, { cause });
   }
+}
+
+/** More than the header of a put's entry in the log. */
+const REQUEST_HEADER_BYTES = 1024;
+
+/** The cluster that the keys are from may have had a higher limit on its requests than the default. */
+function withRoomFor(entries: readonly KeyAndValue[], settings: Settings): Settings {
+  const largest = entries.reduce((most, { key, value }) => Math.max(most, key.length + value.length), 0);
+  const { maxRequestBytes = Math.max(DEFAULT_MAX_REQUEST_BYTES, largest + REQUEST_HEADER_BYTES) } = settings.limits;
+  return { ...settings, limits: { ...settings.limits, maxRequestBytes } };
 }
 
 interface Start {

@@ -27,6 +27,8 @@ export interface Printing {
   readonly launcher?: readonly string[];
   /** Whether this host would send the words after `etcdctl` to the v2 API. */
   readonly getsV2?: ((words: readonly string[]) => boolean) | undefined;
+  /** The path of `--identity`, which every command that reads a snapshot gets too. */
+  readonly identity?: string | undefined;
   readonly isAtShell?: () => boolean;
   /**
    * The command line names a cluster, but has failed before that cluster was known, so a whole command might miss it.
@@ -97,7 +99,15 @@ function commandLine({ pieces }: ShellCommand, printing: Printing): string {
   return texts.join('');
 }
 
-function callLine(call: Call, printing: Printing): string {
+const READS_SNAPSHOT = /^(etcd[cu]tl )?(snapshot (?!save )|salvage |hashkv |rollback .*--from[= ])/;
+
+function withIdentity(call: Call, { identity }: Printing): Call {
+  if (identity === undefined || !READS_SNAPSHOT.test(call.tokens.map(({ text }) => `${text} `).join(''))) return call;
+  return { ...call, tokens: [...call.tokens, ...flagTokens({ identity })] };
+}
+
+function callLine(given: Call, printing: Printing): string {
+  const call = withIdentity(given, printing);
   const { kind, tokens } = call;
   const { launcher = [], connection } = printing;
   if (kind === 'etcdctl') return etcdctlLine(call, printing);

@@ -33,6 +33,7 @@ export async function runBackupCheck(
       checkBackups(paths, {
         ...options,
         files: nodeFiles,
+        identity: context.identity,
         clock: systemClock,
         temporarySpace: temporarySpace(io),
         lockTimeoutMs: lockTimeoutMs(timeout),

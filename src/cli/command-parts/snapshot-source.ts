@@ -76,6 +76,7 @@ export async function withSource<T>(
     range,
     revision,
     exemption,
+    identity: context.identity,
     lockTimeoutMs: lockTimeoutMs(timeout),
     temporarySpace: temporarySpace(io),
     signal,

@@ -18,6 +18,7 @@ import {
 import { counted } from '../../base/plural.ts';
 import type { RunningSandbox, SandboxOptions } from '../../embed/sandbox/index.ts';
 import { chooseBackup } from '../command-parts/backup-folder.ts';
+import { identityFlag } from '../command-parts/lock-flags.ts';
 import { orInterrupted } from '../command-parts/interruptible.ts';
 import { type AnyCommand, defineCommand } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
@@ -35,6 +36,7 @@ const flags = {
   data: string('', 'start with the keys of this snapshot, data directory, or file that import reads', {
     empty: 'refused',
   }),
+  ...identityFlag,
   tls: bool(false, 'use TLS, with certificates like those of kubeadm'),
   clientCertAuth: bool(true, 'with --tls: require a certificate of every client'),
   tlsCa: credentialFile('use TLS with your own certificates; this is their CA file', { empty: 'ignored' }),
@@ -121,6 +123,9 @@ async function runShell(
   return code;
 }
 
+/** `--data` is read by the code of import and snapshot get, whose hints name the flags of those commands. */
+const FLAGS_OF_READERS = /--(skip-hash-check|max-request-bytes|from-prefix|expired-leases)\b/;
+
 async function started(start: () => Promise<RunningSandbox>): Promise<RunningSandbox> {
   try {
     return await start();
@@ -130,7 +135,8 @@ async function started(start: () => Promise<RunningSandbox>): Promise<RunningSan
     const fix = /address already in use/i.test(error.message)
       ? [hint`choose another --port, or leave it out to use free ports`]
       : [];
-    throw commandError(error.message, [...logLines, ...detailsOf(error), ...fix], error);
+    const details = detailsOf(error).filter(({ text }) => !FLAGS_OF_READERS.test(exampleText(text)));
+    throw commandError(error.message, [...logLines, ...details, ...fix], error);
   }
 }
 
@@ -256,7 +262,10 @@ The shell reads none of your start-up files, runs this etcdctl, and asks before 
       };
     },
     async run(context, { cluster, exec }) {
-      const chosen = typeof cluster.data === 'string' && { data: await chooseBackup(context, cluster.data) };
+      const chosen = typeof cluster.data === 'string' && {
+        data: await chooseBackup(context, cluster.data),
+        identity: context.identity,
+      };
       return run(context, { cluster: { ...cluster, ...chosen }, exec }, start);
     },
   });

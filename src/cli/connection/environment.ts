@@ -51,6 +51,7 @@ export function readEnvironment(
   for (const [variable, text] of Object.entries(env)) {
     if (!variable.startsWith(prefix) || text === undefined || silent.includes(variable)) continue;
     if (variable === 'ETCDCTL_REPLACES') continue; // read before the command line is parsed
+    if (variable === 'ETCDCTL_IDENTITY') continue; // read only by the commands that have the flag
     if (variable === 'ETCDCTL_API') {
       if (text === '2')
         warnings.push(warning`ETCDCTL_API=2 is ignored: only the v3 API has this command with these flags`);

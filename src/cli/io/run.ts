@@ -1,3 +1,4 @@
+import type { KeyFile } from '../../offline/snapshot/index.ts';
 import { Adviser } from './adviser.ts';
 import { type Audience, isPersonAtShell } from './audience.ts';
 import type { Io } from './io.ts';
@@ -22,6 +23,8 @@ export interface Run extends Audience {
   readonly replaces?: ReplacedRelease | undefined;
   /** `replaces`, if that release accepts the command line. Commands ask release-traits.ts about it. */
   readonly matchedRelease?: ReplacedRelease | undefined;
+  /** The keys of `--identity` or ETCDCTL_IDENTITY, for a command that has that flag. */
+  readonly identity?: KeyFile | undefined;
 }
 
 /** Begins a run. Until its command is known, its line may be a line for Go's tools. */

@@ -44,6 +44,7 @@ export class LiveContext implements Context {
   readonly promptsOnStdout: boolean;
   readonly replaces: Run['replaces'];
   readonly matchedRelease: Run['matchedRelease'];
+  readonly identity: Run['identity'];
   readonly settings: Settings;
   readonly print: Printer;
   readonly #openClient: OpenClient;
@@ -66,6 +67,7 @@ export class LiveContext implements Context {
     this.promptsOnStdout = run.promptsOnStdout;
     this.replaces = run.replaces;
     this.matchedRelease = run.matchedRelease;
+    this.identity = run.identity;
     this.settings = settings;
     this.print = print;
     this.#openClient = openClient;

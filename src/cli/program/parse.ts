@@ -74,10 +74,19 @@ async function lineOf(start: Start, selected: TreeCommand, command: AnyCommand, 
     const { withImitation } = await import('./imitation.ts');
     line = withImitation(line);
   }
+  if ('identity' in command.flags) line = await withIdentity(line);
   if (line.flags['quiet'] === true) line = await withQuiet(line);
   if (askedFormat(line) !== METRICS_FORMAT) return line;
   const { withMetrics } = await import('./metrics-run.ts');
   return withMetrics(line);
+}
+
+/** The file is read only when a key is needed, so the variable can stay set for every command. */
+async function withIdentity(line: CommandLine): Promise<CommandLine> {
+  const path = String(line.flags['identity']) || line.io.env['ETCDCTL_IDENTITY'];
+  if (!path) return line;
+  const { KeyFile } = await import('../../offline/snapshot/source/packed/age.ts');
+  return withAdviser({ ...line, identity: new KeyFile(path) }, line.adviser.with({ identity: path }));
 }
 
 async function withQuiet(line: CommandLine): Promise<CommandLine> {

@@ -1,3 +1,4 @@
+import type { ShellCommand } from '../../base/index.ts';
 import type { V2Client } from '../../client/v2/index.ts';
 import { CliError } from '../errors/errors.ts';
 import type { FlagSpecs, FlagValues } from '../flags/index.ts';
@@ -33,6 +34,8 @@ export interface V2Command<Specs extends FlagSpecs = FlagSpecs> {
   /** The arguments, for the help. */
   readonly usage: string;
   readonly flags: Specs;
+  /** The command of v3 that people who ask for this help usually want. */
+  readonly seeAlso?: readonly [purpose: string, command: ShellCommand];
   /** The command also takes the global flags and variables of v3, so that it works under an alias. */
   readonly takesV3Flags?: boolean;
   run(call: Call<FlagValues<Specs>>): Promise<void>;

@@ -20,6 +20,7 @@ export function helpText(commands: V2Commands, name: string, text: AdviceText): 
     section('COMMANDS', listed.map(([each, { summary }]) => `   ${each.padEnd(16)}${summary}\n`).join('')),
     options('OPTIONS', command?.flags ?? {}),
     name === '' ? options('GLOBAL OPTIONS', v2Globals) : '',
+    command?.seeAlso ? `${command.seeAlso[0]}, see: ${text(command.seeAlso[1])}\n` : '',
     `This is the help of the v2 API. For the commands of v3, run: ${text(etcdctl`help`)}\n`,
   ].join('');
 }

@@ -14,6 +14,7 @@ import {
 import { findMember, withKeysOf } from '../../offline/rescue/open-keys.ts';
 import {
   formatOf,
+  type KeyFile,
   liveKeys,
   type SnapshotSource,
   statedSize,
@@ -31,7 +32,10 @@ const LOCK_TIMEOUT_MS = 1000;
 /** A database file begins with 8 zero bytes (the number of its first page). A text file never does. */
 const PAGE_NUMBER_BYTES = 8;
 
-type Reading = Pick<ClusterOptions, 'flatten' | 'maxRequestBytes'> & { readonly signal?: AbortSignal | undefined };
+interface Reading extends Pick<ClusterOptions, 'flatten' | 'maxRequestBytes'> {
+  readonly signal?: AbortSignal | undefined;
+  readonly identity?: KeyFile | undefined;
+}
 
 export interface FirstKeys {
   readonly entries: readonly KeyAndValue[];
@@ -86,7 +90,7 @@ async function read(input: Readable, path: string | undefined, options: Reading)
   });
   try {
     if (head.length === 0) throw new Error('it is empty');
-    const format = formatOf(head);
+    const format = formatOf(head, options.identity);
     if (isDatabase(head) || statedSize(head) > 0 || format?.reader) {
       if (options.flatten) throw new Error('the keys of a snapshot are not nested, so flatten does not apply');
       // A pipe cannot be opened a second time.
@@ -109,8 +113,8 @@ async function read(input: Readable, path: string | undefined, options: Reading)
   }
 }
 
-function keysOfSnapshot(source: SnapshotSource, { signal }: Reading): Promise<readonly KeyAndValue[]> {
-  return withKeysOf(source, { lockTimeoutMs: LOCK_TIMEOUT_MS, signal }, ({ files, path }) =>
+function keysOfSnapshot(source: SnapshotSource, { signal, identity }: Reading): Promise<readonly KeyAndValue[]> {
+  return withKeysOf(source, { lockTimeoutMs: LOCK_TIMEOUT_MS, signal, identity }, ({ files, path }) =>
     withDatabase(files, path, async (database) => {
       checkLimit(database.file.size(), inputLimits.testSnapshot);
       const entries: KeyAndValue[] = [];

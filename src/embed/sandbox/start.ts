@@ -1,11 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import { mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
-import { notLocked, tryLockFile } from '../../base/files/file-lock.ts';
+import { type FileLock, notLocked, tryLockFile } from '../../base/files/file-lock.ts';
 import { nodeFiles } from '../../base/files/node-files.ts';
 import { discardTree } from '../../base/files/directories.ts';
 import { type FileSystem, isPowerShell, type Warning } from '../../base/index.ts';
 import { exposureWarnings, readText, writePrivateText } from '../../base/files/text-files.ts';
+import type { KeyFile } from '../../offline/snapshot/index.ts';
 import type { EtcdPki, PkiPaths } from '../../server/pki/index.ts';
 import { makeClusterDirectory } from '../cluster-storage.ts';
 import { launch } from '../launch.ts';
@@ -23,6 +24,8 @@ export interface SandboxOptions {
   readonly dataDir: string | undefined;
   /** The path of the first keys, as the option `data` of `startCluster` takes it. */
   readonly data?: string | undefined;
+  /** The keys that open `data` if it is encrypted. */
+  readonly identity?: KeyFile | undefined;
   readonly tls: boolean;
   /** With `tls`: absolute paths of certificates to use instead of generating them. */
   readonly certificates?: TlsPaths & { readonly cert: string; readonly key: string };
@@ -54,15 +57,18 @@ export interface RunningSandbox {
 export async function startSandbox(options: SandboxOptions, signal?: AbortSignal): Promise<RunningSandbox> {
   const files = nodeFiles;
   const directory = options.dataDir ?? (await mkdtemp(join(options.tmpDir, 'etcdctl-sandbox-')));
+  let lock: FileLock | undefined;
   const discard = (): void => {
+    lock?.release();
     if (options.dataDir === undefined) discardTree(files, directory);
   };
   try {
     await makeClusterDirectory(directory);
+    if (options.dataDir !== undefined) lock = lockDirectory(directory);
     checkKeptMembers(files, directory, options);
     const { certificates, clientCertAuth = true } = options;
     const pki = options.tls && !certificates ? await pkiIn(files, join(directory, 'pki')) : undefined;
-    const seed = options.data === undefined ? undefined : await readData(options.data, signal);
+    const seed = options.data === undefined ? undefined : await readData(options.data, options.identity, signal);
     if (seed?.isFromDatabase) markPrivate(files, directory);
     const hasDefaultAuth = options.auth === undefined && needsAuth(files, directory, options);
     const password = options.auth || hasDefaultAuth ? passwordIn(files, join(directory, PASSWORD_FILE)) : undefined;
@@ -95,7 +101,8 @@ export async function startSandbox(options: SandboxOptions, signal?: AbortSignal
       hasDefaultAuth,
       warnings: [
         ...[pki?.paths.ca.key, password && envFile].flatMap((path) => (path ? exposureWarnings(files, path) : [])),
-        ...(options.dataDir === undefined ? [] : lockWarnings(envFile)),
+        // The members report a missing lock in their log, which a sandbox does not show.
+        ...(lock?.held === false ? [NOT_LOCKED] : []),
       ],
       stop: async () => {
         await cluster.stop();
@@ -109,9 +116,9 @@ export async function startSandbox(options: SandboxOptions, signal?: AbortSignal
   }
 }
 
-async function readData(path: string, signal: AbortSignal | undefined) {
+async function readData(path: string, identity: KeyFile | undefined, signal: AbortSignal | undefined) {
   const { firstKeys } = await import('../data/first-keys.ts');
-  return firstKeys(path, { signal });
+  return firstKeys(path, { identity, signal });
 }
 
 /** Every account of this host can connect to the sandbox, although it may not read the snapshot that the keys are from. */
@@ -123,13 +130,14 @@ function needsAuth(files: FileSystem, directory: string, options: SandboxOptions
   return !demandsCertificates || files.stat(join(directory, PASSWORD_FILE)) !== undefined;
 }
 
-/** The members report a missing lock in their log, which a sandbox does not show. @param path any file beside their data */
-function lockWarnings(path: string): Warning[] {
-  const lock = tryLockFile(path, 'exclusive');
-  lock?.release();
-  return lock?.held === false ? [notLocked('the data', 'a second sandbox in this directory would damage it')] : [];
+/** Two sandboxes that start at once would otherwise each lock some of the members, and both fail. */
+function lockDirectory(directory: string): FileLock {
+  const lock = tryLockFile(directory, 'exclusive');
+  if (lock === undefined) throw new StartError(`another sandbox is running in ${directory}: use another --data-dir`);
+  return lock;
 }
 
+const NOT_LOCKED = notLocked('the data', 'a second sandbox in this directory would damage it');
 const START_TIMEOUT_MS = 30_000;
 /** The start includes the writes of `data`, which take minutes for the largest snapshot. */
 const LOAD_TIMEOUT_MS = 30 * 60_000;

@@ -1,19 +1,35 @@
 import { nodeFiles } from '../../base/files/node-files.ts';
 import { systemClock } from '../../base/index.ts';
-import { saveBackup as save } from '../../operations/backup/index.ts';
+import { parsePeriod, saveBackup as save } from '../../operations/backup/index.ts';
 import { createInspector } from '../../operations/cluster/index.ts';
-import { ANY, CALL, check, checkFields, FUNCTION, type Rule } from '../check.ts';
+import { ANY, BOOLEAN, CALL, check, checkFields, FUNCTION, type Rule } from '../check.ts';
 import type { CallOptions, ConnectOptions, Login } from '../options.ts';
 import { withCluster } from './access.ts';
+import { KeyFile } from '../../offline/snapshot/source/packed/age.ts';
 
 /** Where `saveBackup` saves the snapshot, and which older backups it keeps. */
 export interface BackupOptions extends CallOptions {
   /** The directory for the backups. It must already exist. */
   readonly directory: string;
-  /** Keep the last N backups, one per day for N days, and one per week for N weeks. Default: keep all. */
+  /**
+   * Keep the last N backups, all within a time such as `48h`, `30d` or `1y`, and one per day, week or month for N of
+   * those. Default: keep all.
+   */
   readonly keep?:
-    | { readonly last?: number | undefined; readonly daily?: number | undefined; readonly weekly?: number | undefined }
+    | {
+        readonly last?: number | undefined;
+        readonly within?: string | undefined;
+        readonly daily?: number | undefined;
+        readonly weekly?: number | undefined;
+        readonly monthly?: number | undefined;
+      }
     | undefined;
+  /** Compress the backup with gzip. */
+  readonly compress?: boolean | undefined;
+  /** Compress the backup, and encrypt it with age. After an encrypted backup, a plain backup needs `false`. */
+  readonly encrypt?: boolean | undefined;
+  /** The path of a file of `age-keygen`. Its first key encrypts, and all its keys open earlier backups. */
+  readonly identity?: string | undefined;
   /** The free space that must remain beyond etcd's reserve, as a multiple of the snapshot's size. 0 keeps no reserve. */
   readonly minFree?: number | undefined;
   /** Called for each part of the snapshot that is downloaded. */
@@ -49,6 +65,7 @@ export interface SavedBackup {
 
 const PATH: Rule = ['a path', (value) => typeof value === 'string' && value !== ''];
 const FACTOR: Rule = ['a number of at least 0', (value) => Number.isFinite(value) && Number(value) >= 0];
+const PERIOD: Rule = ['a time such as 48h, 30d or 1y', (value) => typeof value === 'string' && !!parsePeriod(value)];
 const KEPT: Rule = ['an integer of at least 0', (value) => Number.isSafeInteger(value) && Number(value) >= 0];
 
 /**
@@ -63,15 +80,28 @@ export async function saveBackup(
   cluster: ConnectOptions<unknown, Login>,
   options: BackupOptions,
 ): Promise<SavedBackup> {
-  checkFields('options', options, { ...CALL, directory: ANY, keep: ANY, minFree: FACTOR, onProgress: FUNCTION });
-  const { directory, keep = {}, minFree, onProgress } = options;
+  checkFields('options', options, {
+    ...CALL,
+    directory: ANY,
+    keep: ANY,
+    minFree: FACTOR,
+    compress: BOOLEAN,
+    encrypt: BOOLEAN,
+    identity: PATH,
+    onProgress: FUNCTION,
+  });
+  const { directory, keep = {}, minFree, compress, encrypt, onProgress } = options;
   check('directory', directory, PATH);
-  checkFields('keep', keep, { last: KEPT, daily: KEPT, weekly: KEPT });
-  const { last = 0, daily = 0, weekly = 0 } = keep;
+  checkFields('keep', keep, { last: KEPT, within: PERIOD, daily: KEPT, weekly: KEPT, monthly: KEPT });
+  if (encrypt) check('identity', options.identity, PATH);
+  // The caller would take a plain file for encrypted.
+  if (options.identity !== undefined) check('encrypt', encrypt, BOOLEAN);
+  const identity = options.identity === undefined ? undefined : new KeyFile(options.identity);
+  const within = keep.within === undefined ? undefined : parsePeriod(keep.within);
   const saved = await withCluster(cluster, options, (access, signal, config) =>
     save(
       { access, inspector: createInspector(config), files: nodeFiles, clock: systemClock, signal, onProgress },
-      { directory, minFree, keep: { last, daily, weekly } },
+      { directory, minFree, compress, encrypt, identity, keep: { ...keep, within } },
     ),
   );
   return { ...saved, warnings: saved.warnings.map(({ text }) => text) };

@@ -10,7 +10,7 @@ import { isTransient, requestFailure, type SourceMember } from '../cluster/index
 import { OperationError } from '../../base/operation-error.ts';
 import { damagedSnapshot } from './errors.ts';
 import type { PartFile } from './part-file.ts';
-import { type Received, receiveInto, type ReceiveOptions } from './receive.ts';
+import { type Packing, type Received, receiveInto, type ReceiveOptions } from './receive.ts';
 import type { UnpackedCopies } from './unpacked-copies.ts';
 
 export const MAX_DOWNLOADS = 6;
@@ -36,7 +36,7 @@ export function lagOf(position: DatabasePosition, { isCurrent, header, status }:
 }
 
 /** `bounds` applies to all downloads together. With `stallMs`, a download that breaks off is repeated once. */
-interface DownloadDependencies extends ReceiveOptions {
+interface DownloadDependencies extends ReceiveOptions, Packing {
   readonly files: FileSystem;
   readonly createPart: () => PartFile;
   readonly pickAgain: () => Promise<SourceMember>;

@@ -12,7 +12,7 @@ import { type Disk, localDisk } from './disk.ts';
 import { BackupError } from './errors.ts';
 import { compressInto } from './gzip.ts';
 import { PartFile } from './part-file.ts';
-import { receiveInto, type ReceiveOptions } from './receive.ts';
+import { encryptingKey, type Packing, receiveInto, type ReceiveOptions } from './receive.ts';
 import { requireReserve } from './reserve.ts';
 import { UnpackedCopies } from './unpacked-copies.ts';
 
@@ -36,7 +36,9 @@ interface FileDestination {
   /** The file. With `nameOf`, the path only names the partial file. */
   readonly path: string;
   /** Examines the finished partial file, and returns its final path, which no file may have. */
-  readonly nameOf?: (snapshot: CurrentSnapshot, copies: UnpackedCopies) => Promise<string>;
+  readonly nameOf?: (snapshot: CurrentSnapshot, copies: UnpackedCopies, isUnconfirmed: boolean) => Promise<string>;
+  /** Is called with each partial file, before its first byte is written. */
+  readonly onPartFile?: (path: string) => void;
 }
 
 interface StreamDestination {
@@ -45,8 +47,7 @@ interface StreamDestination {
   readonly directory?: string | undefined;
 }
 
-export interface DownloadOptions {
-  readonly compress?: boolean | undefined;
+export interface DownloadOptions extends Packing {
   /** Whether later runs take any file of this name for a finished backup, so that doubtful data must not get it. */
   readonly isNameFinal?: boolean | undefined;
   /** The space that must remain free beyond etcd's reserve, as a multiple of the file's size. 0 keeps no reserve. */
@@ -102,6 +103,7 @@ export async function downloadSnapshot(
   options: DownloadOptions,
 ): Promise<Downloaded> {
   const { files, disk = localDisk } = dependencies;
+  await encryptingKey(options)?.check();
   const directory = 'path' in destination ? dirname(destination.path) : measurable(disk, destination.directory);
   const hasReserve = directory !== undefined && options.minFree !== 0 && !isExempt(options, 'no-reserve');
   const reserve: Reserve = (size, writtenBytes) => {
@@ -135,11 +137,15 @@ function reserveWhileWriting({ reserve }: Job): (bytes: Uint8Array) => void {
   };
 }
 
-async function toFile(job: Job, { path, nameOf }: FileDestination): Promise<Downloaded> {
+async function toFile(job: Job, { path, nameOf, onPartFile }: FileDestination): Promise<Downloaded> {
   const { files, compress, temporarySpace, signal } = job;
   const unused = [PartFile.create(files, path)];
-  const createPart = (): PartFile => unused.pop() ?? PartFile.create(files, path);
-  const copies = new UnpackedCopies(files, temporarySpace, signal);
+  function createPart(): PartFile {
+    const part = unused.pop() ?? PartFile.create(files, path);
+    onPartFile?.(`${path}.part`);
+    return part;
+  }
+  const copies = new UnpackedCopies(files, temporarySpace, signal, job.identity);
   let snapshot: CurrentSnapshot | undefined;
   try {
     const source = await job.pick();
@@ -156,7 +162,11 @@ async function toFile(job: Job, { path, nameOf }: FileDestination): Promise<Down
     const spared = sparesFile && files.stat(path)?.kind === 'file' ? path : undefined;
     const isAside = spared !== undefined || (isUnconfirmed && job.isNameFinal === true);
     const fails = isAside || (isUnconfirmed && !isExempt(job, 'unconfirmed-succeeds'));
-    const name = nameOf ? await nameOf(snapshot, copies) : isAside ? await nameBeside(files, path) : path;
+    const name = nameOf
+      ? await nameOf(snapshot, copies, isUnconfirmed)
+      : isAside
+        ? await nameBeside(files, path)
+        : path;
     snapshot.part.rename(name);
     if (fails) throw new OutdatedSnapshotError({ ...snapshot, path: name }, spared);
     return { ...snapshot, path: name };
@@ -168,7 +178,7 @@ async function toFile(job: Job, { path, nameOf }: FileDestination): Promise<Down
 
 async function nameBeside(files: FileSystem, path: string): Promise<string> {
   const { unusedPath } = await import('../../offline/snapshot/index.ts');
-  const extension = /(\.db)?(\.[a-z]+)?$/i.exec(path)?.[0] ?? '';
+  const extension = /(\.db)?(\.gz(?=\.age$))?(\.[a-z]+)?$/i.exec(path)?.[0] ?? '';
   return unusedPath(files, `${path.slice(0, path.length - extension.length)}-unconfirmed`, extension);
 }
 
@@ -202,10 +212,10 @@ async function throughTemporaryFile(
   const { chunksOf, temporaryCopies } = await import('../../offline/snapshot/index.ts');
   const { path, files } = temporaryCopies(job.files, job.temporarySpace);
   const createPart = (): PartFile => PartFile.create(files, path);
-  const snapshot = await downloadCurrent({ ...job, ...job.limits(), files, createPart }, source);
+  const snapshot = await downloadCurrent({ ...job, ...job.limits(), files, createPart, encrypt: false }, source);
   await using _part = snapshot.part;
   using file = files.open(snapshot.partPath, 'read');
-  if (job.compress) await compressInto(write, chunksOf(file));
+  if (job.compress) await compressInto(write, chunksOf(file), encryptingKey(job));
   else for await (const chunk of chunksOf(file)) await write(chunk);
   return snapshot;
 }

@@ -2,7 +2,7 @@ import { OperationError } from '../../base/operation-error.ts';
 
 /** If the reason is `not-rotated` or `outdated`, the snapshot was saved. With any other reason, no backup was added or removed. */
 export class BackupError extends OperationError<
-  'corrupt' | 'no-space' | 'no-directory' | 'not-rotated' | 'outdated' | 'too-many-files'
+  'corrupt' | 'no-space' | 'no-directory' | 'not-rotated' | 'outdated' | 'too-many-files' | 'unencrypted'
 > {}
 
 export const damagedSnapshot = (problem: string): BackupError =>

@@ -11,20 +11,28 @@ export interface BackupFile {
   readonly history: number;
   readonly savedAt: Date;
   readonly revision: bigint;
+  /** An encrypted backup is compressed too. */
   readonly isCompressed: boolean;
+  readonly isEncrypted?: boolean;
+  /** Whether the save has failed, because the snapshot may lack committed writes. */
+  readonly isUnconfirmed?: boolean;
 }
 
 type Description = Omit<BackupFile, 'path'>;
 
-/** It differs from `.db.gz`, because a backup that the user has compressed is never removed. */
-const COMPRESSED_ENDING = '.managed.db.gz';
+/** They differ from `.db.gz` and `.db.age`, because a backup that the user has packed is never removed. */
+const endingOf = ({ isCompressed, isEncrypted }: Description): string =>
+  isEncrypted ? '.managed.db.gz.age' : isCompressed ? '.managed.db.gz' : '.db';
 
-export const backupName = ({ clusterId, history, savedAt, revision, isCompressed }: Description): string =>
-  `etcd-${clusterId}-${timeInName(savedAt)}${history === 1 ? '' : `-h${history}`}-r${revision}${isCompressed ? COMPRESSED_ENDING : '.db'}`;
+export function backupName(description: Description): string {
+  const { clusterId, history, savedAt, revision, isUnconfirmed } = description;
+  const marks = `${history === 1 ? '' : `-h${history}`}-r${revision}${isUnconfirmed ? '-unconfirmed' : ''}`;
+  return `etcd-${clusterId}-${timeInName(savedAt)}${marks}${endingOf(description)}`;
+}
 
-/** Returns the name that a backup of ours would have without compression. Returns other names unchanged. */
+/** Returns the name that a backup of ours would have if it were plain and confirmed. Returns other names unchanged. */
 export const asPlainName = (name: string): string =>
-  name.endsWith(COMPRESSED_ENDING) ? `${name.slice(0, -COMPRESSED_ENDING.length)}.db` : name;
+  name.replace(/\.managed\.db\.gz(\.age)?$/, '.db').replace(/(?<=Z(-h\d+)?-r\d+)-unconfirmed(?=\.db$)/, '');
 
 const namePattern = /^etcd-([0-9a-f]{1,16})-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z(?:-h(\d{1,9}))?-r(\d{1,19})\.db$/;
 
@@ -63,7 +71,9 @@ function parseName(name: string): Description | undefined {
     history: Number(history),
     savedAt,
     revision: BigInt(revision),
-    isCompressed: name.endsWith(COMPRESSED_ENDING),
+    isCompressed: !name.endsWith('.db'),
+    isEncrypted: name.endsWith('.age'),
+    isUnconfirmed: name.includes('-unconfirmed'),
   };
 }
 

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
+import type { KeyFile } from '../../offline/snapshot/index.ts';
 
 /** On a snapshot of Kubernetes, this level takes a third of gzip's time, for a file 5% larger. Level 3 makes it 26% larger. */
 const LEVEL = 4;
@@ -20,17 +21,18 @@ async function* joined(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer
   yield Buffer.concat(held);
 }
 
-/** Passes the chunks to `write` as a gzip stream. Returns the SHA-256 of that stream, in hexadecimal. */
+/** Passes the chunks to `write` as a gzip stream, which the key encrypts if there is one. Returns the SHA-256 of that stream, in hexadecimal. */
 export async function compressInto(
   write: (bytes: Uint8Array) => Promise<void> | void,
   chunks: AsyncIterable<Uint8Array>,
+  key: KeyFile | undefined,
 ): Promise<string> {
   const hash = createHash('sha256');
   await pipeline(
     joined(chunks),
     createGzip({ level: LEVEL, chunkSize: CHUNK_BYTES }),
     async (output: AsyncIterable<Buffer>) => {
-      for await (const bytes of output) {
+      for await (const bytes of key?.encrypt(output) ?? output) {
         hash.update(bytes);
         await write(bytes);
       }

@@ -11,6 +11,7 @@ import {
 } from '../../offline/snapshot/index.ts';
 import { type BackupFile, byRevision } from './files.ts';
 import type { UnpackedCopies } from './unpacked-copies.ts';
+import { Comparisons } from './comparisons.ts';
 
 type Stored = Pick<BackupFile, 'path' | 'isCompressed'>;
 
@@ -26,11 +27,15 @@ export interface Found {
   readonly history: number;
   /** Whether the snapshot fits that history only if it is behind. A restored cluster looks the same. */
   readonly isGuessed: boolean;
+  /** The backups that the snapshot is proved to continue, the newest first. Each is a later state of the next. */
+  readonly chain?: readonly BackupFile[];
 }
 
 /** The comparison of a new snapshot with one history. */
 interface Trial extends Newcomer {
   isGuessed: boolean;
+  /** Stays empty unless the snapshot is a later state of the latest backup. */
+  readonly chain: BackupFile[];
 }
 
 /**
@@ -49,6 +54,9 @@ export class Histories {
    * to belong to another history.
    */
   readonly readErrors = new Map<BackupFile, Error>();
+  /** Why the keys do not open a backup. Nothing can be compared across such a gap. `find` fills this map. */
+  readonly gaps = new Map<BackupFile, string>();
+  readonly #comparisons = new Map<number, Comparisons>();
 
   constructor(
     files: FileSystem,
@@ -62,24 +70,43 @@ export class Histories {
     this.#signal = signal;
   }
 
-  /** Returns the backups of a history, the newest first. */
+  /** Returns the backups of a history since its last gap, the newest first. */
   backupsOf(history: number): BackupFile[] {
-    return this.#backups.filter((file) => file.history === history);
+    const all = this.#backups.filter((file) => file.history === history);
+    const gap = all.findIndex((file) => this.gaps.has(file));
+    return gap < 0 ? all : all.slice(0, gap);
+  }
+
+  /** Lets later runs skip the comparisons of this run. Plain backups are cheap to compare, so they need no such file. */
+  remember(saved: BackupFile, sha256: string, chain: readonly BackupFile[]): void {
+    if (![saved, ...chain].some(({ isCompressed }) => isCompressed)) return;
+    this.#comparisonsOf(saved).noteIntact(saved, sha256);
+    this.#comparisonsOf(saved).save([saved, ...chain]);
+  }
+
+  #comparisonsOf(file: BackupFile): Comparisons {
+    return this.#comparisons.getOrInsertComputed(file.history, () => new Comparisons(this.#files, file));
   }
 
   /**
    * Returns the number of the history (the backups since one restore or wipe) that a snapshot continues. Returns an
    * unused number if it continues none. It passes over the backups once, because a compressed backup is slow to open.
+   * A history whose latest backup is a gap is not continued: a restore in that gap could never be seen afterwards.
    * @throws TemporaryFileError, the signal's reason
    */
   async find(snapshot: Newcomer): Promise<Found> {
+    for (const file of this.#backups) {
+      const problem = file.isEncrypted ? await this.#copies.missingKeyOf(file.path) : undefined;
+      if (problem !== undefined) this.gaps.set(file, problem);
+    }
     const numbers = [...new Set(this.#backups.map(({ history }) => history))].toSorted((a, b) => b - a);
     let possible: Found | undefined;
     for (const history of numbers) {
-      const trial = { ...snapshot, isGuessed: false };
+      const trial: Trial = { ...snapshot, isGuessed: false, chain: [] };
       const result = await this.#compareWith(this.backupsOf(history), trial);
-      if (result === 'same') return { history, isGuessed: trial.isGuessed };
-      if (result === 'possible') possible ??= { history, isGuessed: trial.isGuessed };
+      const found = { history, isGuessed: trial.isGuessed, chain: trial.chain };
+      if (result === 'same') return found;
+      if (result === 'possible') possible ??= found;
     }
     return possible ?? { history: (numbers[0] ?? 0) + 1, isGuessed: false };
   }
@@ -88,7 +115,9 @@ export class Histories {
   async isIntact(file: BackupFile): Promise<boolean> {
     if (this.readErrors.has(file)) return false;
     const check = (): Promise<boolean> =>
-      file.isCompressed ? this.#copies.isIntact(file.path) : hasValidDigest(this.#files, file.path, this.#signal);
+      file.isCompressed
+        ? this.#comparisonsOf(file).isIntact(file, () => this.#copies.isIntact(file.path))
+        : hasValidDigest(this.#files, file.path, this.#signal);
     const isIntact =
       this.#intact.get(file) ??
       (await check().catch((error: unknown) => {
@@ -104,11 +133,14 @@ export class Histories {
     for (const [index, latest] of backups.entries()) {
       this.#copies.keepOnly([trial.path]);
       trial.isGuessed = false;
+      let isLater = false;
       const result = await this.#compare(latest, trial, async (backup, snapshot) => {
         const forward = await lineage(backup, snapshot, this.#signal);
+        isLater = forward !== 'other';
         return forward === 'other' && assumeAhead(trial, latest) ? lineage(snapshot, backup, this.#signal) : forward;
       });
       if (!(await this.isIntact(latest))) continue;
+      if (isLater) trial.chain.push(latest);
       const isPossible = result !== undefined && result !== 'other';
       return isPossible && (await this.#isChain(trial, latest, backups.slice(index + 1))) ? result : 'other';
     }
@@ -128,8 +160,10 @@ export class Histories {
     for (const file of earlier) {
       this.#copies.keepOnly([next.path, later.path]);
       const isTie = file.revision === next.revision;
+      const follows = this.#comparisonsOf(file).follows(file, next) || (await this.#compare(file, next, canFollow));
+      if (follows && trial.chain.at(-1) === next) trial.chain.push(file);
       const fits =
-        (await this.#compare(file, next, canFollow)) ||
+        follows ||
         // The names do not order backups of one revision, but a later state has to continue each of them.
         (isTie && (await this.#compare(file, later, canFollow))) ||
         (isTie && (await this.#compare(file, next, (a, b) => canFollow(b, a) && assumeAhead(trial, file))));

@@ -3,7 +3,7 @@ import { type FileSystem, isMissingFile, messageOf, type Warning, warning } from
 import { BackupError, bugText } from './errors.ts';
 import type { BackupFile } from './files.ts';
 import type { Histories } from './histories.ts';
-import { outdated, type Retention } from './retention.ts';
+import { type Retention, type Rule, rulesKeeping } from './retention.ts';
 
 export interface Rotation {
   /** The paths of the older snapshots that were removed. */
@@ -12,22 +12,35 @@ export interface Rotation {
   readonly warnings: readonly Warning[];
 }
 
+interface Series {
+  readonly saved: BackupFile;
+  /**
+   * The backups that existed before the snapshot was taken, the most recent first. Later backups belong to a concurrent
+   * run, and two runs must not remove each other's backups.
+   */
+  readonly earlier: readonly BackupFile[];
+  readonly keep: Retention;
+}
+
+type OnProgress = (done: number, total: number) => void;
+
 /**
- * Removes outdated backups, but only if the cluster was neither restored nor wiped between them and `saved`. A damaged
- * backup is not removed, and does not count towards the number to keep.
- * @param earlier the backups that existed before the snapshot was taken, the most recent first. Later backups belong to
- * a concurrent run, and two runs must not remove each other's backups.
+ * Returns the rules that keep `saved` and each backup that it continues. A backup without a rule is to be removed. A damaged
+ * backup is left out, so it is neither removed nor counted. The digests are checked only if there is something to remove.
+ * @param end the time from which `keep.within` counts back
  */
-export async function rotate(
-  files: FileSystem,
+export async function planRotation(
   histories: Histories,
-  { saved, earlier, keep }: { saved: BackupFile; earlier: readonly BackupFile[]; keep: Retention },
-  onProgress?: (done: number, total: number) => void,
-): Promise<Rotation> {
-  const warnings = otherHistoryWarnings(earlier.filter(({ history }) => history !== saved.history));
+  { saved, earlier, keep }: Series,
+  end: Date,
+  onProgress?: OnProgress,
+): Promise<{ rules: Map<BackupFile, Rule[]>; warnings: Warning[] }> {
   const paths = new Set(earlier.map(({ path }) => path));
-  const intact: BackupFile[] = [];
   const candidates = histories.backupsOf(saved.history).filter(({ path }) => paths.has(path));
+  const warnings: Warning[] = [];
+  const unchecked = rulesKeeping([saved, ...candidates], keep, end);
+  if (unchecked.values().every((rules) => rules.length > 0)) return { rules: unchecked, warnings };
+  const intact: BackupFile[] = [];
   for (const [done, file] of candidates.entries()) {
     onProgress?.(done, candidates.length);
     const [isIntact, error] = [await histories.isIntact(file), histories.readErrors.get(file)];
@@ -39,7 +52,19 @@ export async function rotate(
     else if (!isMissingFile(error))
       warnings.push(warning`${problem}: it was not removed, and does not count as a backup`);
   }
-  const removed = outdated([saved, ...intact], keep).map(({ path }) => path);
+  return { rules: rulesKeeping([saved, ...intact], keep, end), warnings };
+}
+
+/** Removes outdated backups, but only if the cluster was neither restored nor wiped between them and `saved`. */
+export async function rotate(
+  files: FileSystem,
+  histories: Histories,
+  series: Series,
+  onProgress?: OnProgress,
+): Promise<Rotation> {
+  const { saved, earlier } = series;
+  const { rules, warnings } = await planRotation(histories, series, saved.savedAt, onProgress);
+  const removed = [...rules].filter(([, keeping]) => keeping.length === 0).map(([{ path }]) => path);
   for (const path of removed) {
     try {
       files.remove(path);
@@ -51,16 +76,30 @@ export async function rotate(
       });
     }
   }
-  return { removed, warnings };
+  const unopened = new Set(histories.gaps.keys().map(({ path }) => path));
+  const others = earlier.filter(({ history, path }) => history !== saved.history && !unopened.has(path));
+  return { removed, warnings: [...otherHistoryWarnings(others), ...gapWarnings(histories), ...warnings] };
 }
+
+const andOlder = (latest: BackupFile, more: number): string =>
+  more === 0 ? latest.path : `${latest.path} and ${more} older`;
 
 function otherHistoryWarnings([latest, ...more]: readonly BackupFile[]): Warning[] {
   if (latest === undefined) return [];
-  const which = more.length === 0 ? latest.path : `${latest.path} and ${more.length} older`;
+  const lostKey = [latest, ...more].some(({ isEncrypted }) => isEncrypted)
+    ? ', or a run lacked the key of its previous backup'
+    : '';
+  const causes = `the cluster was restored or emptied, or shares its ID with another cluster${lostKey}`;
   return [
-    warning`${
-      `backups from a different cluster history are kept (${which}): the cluster was restored or emptied, or shares its ID with another cluster. ` +
-      'Move or delete them when you no longer need them'
-    }`,
+    warning`backups from a different cluster history are kept (${andOlder(latest, more.length)}): ${causes}. Move or delete them when you no longer need them`,
+  ];
+}
+
+function gapWarnings({ gaps }: Histories): Warning[] {
+  const [first] = gaps;
+  if (first === undefined) return [];
+  const [latest, problem] = first;
+  return [
+    warning`backups that cannot be opened are neither counted nor removed, and no backup before them is removed (${andOlder(latest, gaps.size - 1)}): ${problem}`,
   ];
 }

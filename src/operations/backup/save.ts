@@ -1,7 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
 import { bugBehind } from '../../base/bugs.ts';
-import { DAY_MS } from '../../base/day.ts';
 import { TemporaryFileError, TemporarySpace } from '../../base/files/temporary-space.ts';
 import { discardTree } from '../../base/files/directories.ts';
 import {
@@ -24,6 +23,8 @@ import { downloadSnapshot, type OnProgress, OutdatedSnapshotError } from './down
 import { BackupError, damagedSnapshot } from './errors.ts';
 import { type BackupFile, backupName, backupsIn, packedBackupWarnings } from './files.ts';
 import type { Found, Histories, Newcomer } from './histories.ts';
+import { lockPartFile, removeLeftovers, withLeftovers } from './leftovers.ts';
+import type { Packing } from './receive.ts';
 import { hasRules, type Retention } from './retention.ts';
 import { type Rotation, rotate } from './rotate.ts';
 import type { UnpackedCopies } from './unpacked-copies.ts';
@@ -45,12 +46,12 @@ interface BackupDependencies {
   readonly onRotation?: (done: number, total: number) => void;
 }
 
-export interface BackupOptions {
+/** If `encrypt` is undefined, a plain backup is refused after an encrypted backup. */
+export interface BackupOptions extends Packing {
   readonly directory: string;
   /** The space that must remain free beyond etcd's reserve, as a multiple of the snapshot's size. 0 keeps no reserve. */
   readonly minFree: number | undefined;
   readonly keep: Retention;
-  readonly compress?: boolean;
 }
 
 export interface SavedSnapshot extends Rotation {
@@ -66,8 +67,6 @@ export interface SavedSnapshot extends Rotation {
   readonly isCurrent: boolean;
 }
 
-/** A .part file that was modified less than this long ago may belong to a running backup. */
-const ABANDONED_AFTER_MS = DAY_MS;
 /**
  * The minimum time to wait for data before a download counts as stalled. A member sends nothing while it is
  * defragmented, which can take longer than the request timeout.
@@ -93,12 +92,13 @@ interface Examined {
   readonly result: SavedSnapshot;
   /** Set if the older backups may be removed. */
   readonly histories?: Histories | undefined;
+  readonly chain?: Found['chain'];
   readonly noRoom?: TemporaryFileError;
 }
 
 /** The backup that one run is making. */
 interface Run
-  extends Pick<BackupFile, 'clusterId' | 'savedAt' | 'isCompressed'>,
+  extends Pick<BackupFile, 'clusterId' | 'savedAt' | 'isCompressed' | 'isEncrypted' | 'isUnconfirmed'>,
     Pick<BackupOptions, 'directory' | 'keep'> {
   /** The backups of the cluster that existed before the run. */
   readonly earlier: readonly BackupFile[];
@@ -111,7 +111,8 @@ interface Run
  */
 export async function saveBackup(dependencies: BackupDependencies, options: BackupOptions): Promise<SavedSnapshot> {
   const { access, inspector, files, clock, disk = localDisk, signal, timeoutMs } = dependencies;
-  const { directory, keep, compress = false } = options;
+  const { directory, keep, identity, encrypt = false } = options;
+  const compress = options.compress === true || encrypt;
   requireDirectory(files, directory);
   const atStart = backupsIn(files, directory);
   const pick = (): Promise<SourceMember> => pickCurrentMember(access, { signal });
@@ -120,12 +121,20 @@ export async function saveBackup(dependencies: BackupDependencies, options: Back
   const clusterId = (first.header?.cluster_id ?? header?.cluster_id ?? 0n).toString(16);
   const earlier = atStart.filter((file) => file.clusterId === clusterId);
   const startMs = clock.wallMs();
+  if (options.encrypt === undefined) refusePlainAfter(earlier[0]);
   // Remove abandoned part files before checking the free space, because they may be what fills the disk.
-  for (const path of partFiles(files, directory, clusterId)) {
-    if (startMs - (disk.modifiedMs(path) ?? startMs) > ABANDONED_AFTER_MS) discardTree(files, path);
-  }
+  const leftovers = removeLeftovers({ files, disk, directory, clusterId }, startMs);
+  using partLocks = new DisposableStack();
   const v2 = await v2KeysWarnings({ inspector, endpoint: first.endpoint, version, timeoutMs: access.requestTimeoutMs });
-  const run = { directory, keep, clusterId, earlier, savedAt: new Date(startMs), isCompressed: compress };
+  const run = {
+    directory,
+    keep,
+    clusterId,
+    earlier,
+    savedAt: new Date(startMs),
+    isCompressed: compress,
+    isEncrypted: encrypt,
+  };
   let examined: Examined | undefined;
   const outdated = await downloadSnapshot(
     {
@@ -145,28 +154,44 @@ export async function saveBackup(dependencies: BackupDependencies, options: Back
     {
       // The name has a random number instead of the process ID, because jobs in containers all have the same ID.
       path: join(directory, `etcd-${clusterId}-${randomInt(MAX_PART_NUMBER)}.db`),
-      nameOf: async (snapshot, copies) => {
-        examined = await examine(dependencies, run, { ...snapshot, warnings: [...snapshot.warnings, ...v2] }, copies);
+      onPartFile: (path) => partLocks.use(lockPartFile(path)),
+      nameOf: async (snapshot, copies, isUnconfirmed) => {
+        examined = await examine(
+          dependencies,
+          { ...run, isUnconfirmed },
+          { ...snapshot, warnings: [...snapshot.warnings, ...v2] },
+          copies,
+        );
         return examined.file.path;
       },
     },
-    { compress, minFree: options.minFree },
+    { compress, encrypt, identity, minFree: options.minFree },
   ).then(
     () => undefined,
-    (error: unknown) => (error instanceof OutdatedSnapshotError ? error : Promise.reject(error)),
+    (error: unknown) =>
+      error instanceof OutdatedSnapshotError ? error : Promise.reject(withLeftovers(error, leftovers)),
   );
   assert(examined !== undefined, 'a kept snapshot was examined');
-  const { file: saved, result, histories, noRoom } = examined;
+  const { file: saved, result, histories, chain = [], noRoom } = examined;
   if (outdated) throw new KeptBackupError('outdated', outdated.message, outdated.details, result);
   if (noRoom) {
     const message = `${saved.path} was kept, but there is no room to unpack and check the backups: none was removed`;
     throw new KeptBackupError('not-rotated', message, [noRoom.message], result);
   }
+  histories?.remember(saved, result.sha256, chain);
   if (!hasRules(keep)) return result;
   const warnings = [...result.warnings, ...packedBackupWarnings(files, directory, clusterId)];
   if (histories === undefined) return { ...result, warnings: [...warnings, warning`no older snapshot was removed`] };
   const rotation = await rotate(files, histories, { saved, earlier, keep }, dependencies.onRotation);
   return { ...result, removed: rotation.removed, warnings: [...warnings, ...rotation.warnings] };
+}
+
+/** A job that copies the folder would upload the plain file. */
+function refusePlainAfter(newest: BackupFile | undefined): void {
+  if (!newest?.isEncrypted) return;
+  throw new BackupError('unencrypted', `the newest backup, ${newest.path}, is encrypted: nothing was saved`, {
+    details: [hint`give --encrypt and --identity=FILE. To save a plain backup beside it, give --encrypt=false`],
+  });
 }
 
 /** Verifies a downloaded snapshot, and compares it with the earlier backups to choose its name. */
@@ -192,7 +217,7 @@ async function examine(
     const { isSound, note, ...counted } = await verify(plain.files, plain.path, content.revision, signal);
     content = counted;
     if (note !== undefined) warnings.push(warning`${note}`);
-    const { histories, history, isGuessed } = await findHistory(dependencies, run, copies, {
+    const { histories, history, isGuessed, chain } = await findHistory(dependencies, run, copies, {
       path: partPath,
       isCompressed: run.isCompressed,
       isConcurrent: (file) => !run.earlier.some(({ path }) => path === file.path),
@@ -201,7 +226,7 @@ async function examine(
     // A guess only names the file, and never lets the rotation run.
     if (isTrusted && isGuessed && hasRules(run.keep))
       warnings.push(warning`the snapshot lacks changes that the previous backup has`);
-    return { ...named(history), histories: isSound && isTrusted && !isGuessed ? histories : undefined };
+    return { ...named(history), chain, histories: isSound && isTrusted && !isGuessed ? histories : undefined };
   } catch (thrown) {
     const error = workError(thrown);
     if (!(error instanceof TemporaryFileError)) throw error;
@@ -238,12 +263,6 @@ function requireDirectory(files: FileSystem, directory: string): void {
     details: [hint`check that its disk is mounted, or create it`],
   });
 }
-
-const partFiles = (files: FileSystem, directory: string, clusterId: string): string[] =>
-  files
-    .list(directory)
-    .filter((name) => new RegExp(`^etcd-${clusterId}-\\d+\\.db\\.part$`).test(name))
-    .map((name) => join(directory, name));
 
 /** @param reported the member's revision, which names a snapshot whose records cannot be read */
 async function verify(

@@ -1,7 +1,7 @@
 import { bugBehind } from '../../base/bugs.ts';
 import type { TemporarySpace } from '../../base/files/temporary-space.ts';
-import { equalBytes, FileError, type FileSystem, workError } from '../../base/index.ts';
-import type { Spool } from '../../offline/snapshot/index.ts';
+import { attempt, equalBytes, FileError, type FileSystem, workError } from '../../base/index.ts';
+import type { KeyFile, Spool } from '../../offline/snapshot/index.ts';
 import { TrailingDigest } from '../../offline/snapshot/source/digest.ts';
 
 /** A plain save does not need the code for packed files. */
@@ -12,11 +12,18 @@ export class UnpackedCopies {
   readonly #files: FileSystem;
   readonly #temporarySpace: TemporarySpace;
   readonly #signal: AbortSignal | undefined;
+  readonly #identity: KeyFile | undefined;
   readonly #copies = new Map<string, Spool>();
   readonly #intact = new Map<string, boolean>();
 
-  constructor(files: FileSystem, temporarySpace: TemporarySpace, signal: AbortSignal | undefined) {
+  constructor(
+    files: FileSystem,
+    temporarySpace: TemporarySpace,
+    signal: AbortSignal | undefined,
+    identity: KeyFile | undefined,
+  ) {
     this.#files = files;
+    this.#identity = identity;
     this.#temporarySpace = temporarySpace;
     this.#signal = signal;
   }
@@ -46,6 +53,16 @@ export class UnpackedCopies {
     return this.#intact.get(path) === true;
   }
 
+  /** Says why an encrypted file cannot be opened. Returns undefined if it can, or if it is damaged. It reads only the header. */
+  async missingKeyOf(path: string): Promise<string | undefined> {
+    const { formatOf, headOf, lacksKey, META_BYTES } = await loadSnapshots();
+    const head = attempt(() => headOf(this.#files, path, META_BYTES));
+    if (head === undefined || !formatOf(head)?.takesIdentity) return undefined;
+    if (this.#identity === undefined) return 'it is encrypted, and no --identity was given';
+    const failure: unknown = await this.#identity.requireKeyOf(head).catch((error: unknown) => error);
+    return lacksKey(failure) ? failure.message : undefined;
+  }
+
   /** Discards the copies of all other files. */
   keepOnly(paths: readonly string[]): void {
     for (const [path, copy] of this.#copies) {
@@ -65,7 +82,11 @@ export class UnpackedCopies {
     const { snapshotChunks } = await loadSnapshots();
     const digest = new TrailingDigest();
     try {
-      for await (const chunk of snapshotChunks(path, { files: this.#files, signal: this.#signal })) {
+      for await (const chunk of snapshotChunks(path, {
+        files: this.#files,
+        signal: this.#signal,
+        identity: this.#identity,
+      })) {
         digest.update(chunk);
         yield chunk;
       }

@@ -3,7 +3,7 @@ import { childController, type Clock, type LogSink, messageOf, sleep, systemCloc
 import { type Address, Channel, GrpcError, StatusCode, type Transport } from '../../protocol/grpc/index.ts';
 import { GrpcServer, openPipe, type Outcome } from '../../protocol/grpc/server/index.ts';
 import { EtcdError, etcdErrors } from '../../protocol/wire/etcd-error.ts';
-import type { MemberApi } from '../member/index.ts';
+import { DEFAULT_MAX_REQUEST_BYTES, type MemberApi } from '../member/index.ts';
 import { Metrics } from '../metrics/index.ts';
 import { Gateway } from './gateway/index.ts';
 import { Guard } from './guard.ts';
@@ -28,7 +28,6 @@ import { serveMaintenance } from './services/maintenance.ts';
 import { serveWatch } from './services/watch.ts';
 import type { Served, ServeOptions } from './types.ts';
 
-const DEFAULT_MAX_REQUEST_BYTES = 1.5 * 1024 * 1024;
 /** A gRPC message may exceed the maximum request size by this many bytes. */
 const REQUEST_OVERHEAD_BYTES = 512 * 1024;
 const DEFAULT_MIN_PING_INTERVAL_MS = 5_000;

@@ -26,6 +26,7 @@ export type {
   PeerService,
   RemoteCluster,
 } from './network.ts';
+export { DEFAULT_MAX_REQUEST_BYTES } from './limits.ts';
 export type { MemberOptions } from './options.ts';
 export { MemberRemovedError, MemberStartError } from './errors.ts';
 export { REMOVAL_GRACE_MS } from './departure.ts';

@@ -1,6 +1,8 @@
 import type { MemberOptions } from './options.ts';
 import { SERVER_VERSION } from './versions.ts';
 
+export const DEFAULT_MAX_REQUEST_BYTES: number = 1.5 * 1024 * 1024;
+
 const REQUEST_TIMEOUT_MS = 5000;
 
 /** The options with all defaults filled in, and the values derived from them. */
@@ -22,7 +24,7 @@ export function limitsOf(options: MemberOptions) {
     snapshotCount: BigInt(options.snapshotCount || 10_000),
     snapshotCatchUpEntries: BigInt(options.snapshotCatchUpEntries || 5000),
     quotaBytes: options.quotaBytes ?? 0,
-    maxRequestBytes: options.maxRequestBytes ?? 1.5 * 1024 * 1024,
+    maxRequestBytes: options.maxRequestBytes ?? DEFAULT_MAX_REQUEST_BYTES,
     maxTxnOps: options.maxTxnOps ?? 128,
     maxLearners: options.maxLearners ?? 1,
     strictReconfigCheck: options.strictReconfigCheck ?? true,

@@ -6,6 +6,7 @@ import { badArgs } from '../../errors/errors.ts';
 import { bool, type FlagSpec, type FlagValues, int64, string } from '../../flags/index.ts';
 import { type TypedRange, typedRange } from '../../command-parts/ranges.ts';
 import { guardFlags } from '../../command-parts/guard-flags.ts';
+import { identityFlag } from '../../command-parts/lock-flags.ts';
 
 const undoRev: FlagSpec<Revisions> = {
   typeName: 'revisions',
@@ -47,6 +48,7 @@ export const flags = {
   ),
   includeLocks: bool(false, 'also roll back the keys of locks and elections; two clients may then hold the same lock'),
   skipConflicts: bool(false, 'skip keys that other clients have modified, and continue with the rest'),
+  ...identityFlag,
   ...guardFlags,
 } as const;
 

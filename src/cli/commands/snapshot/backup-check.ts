@@ -3,18 +3,11 @@ import { basename } from 'node:path';
 import { DAY_MS } from '../../../base/day.ts';
 import { formatSize, printable, rawTextBytes } from '../../../base/index.ts';
 import type { BackupCheck, CheckedBackup } from '../../../operations/backup/check/index.ts';
-import {
-  type JsonColumn,
-  linesOf,
-  type Report,
-  rowShape,
-  tableOf,
-  type View,
-  writeFields,
-} from '../../printers/report.ts';
+import { type JsonColumn, type Report, rowShape, tableOf, type View, writeFields } from '../../printers/report.ts';
 import { jsonObject } from '../../printers/shapes/struct.ts';
 import { backupCheckMetrics } from './verify-metrics.ts';
 import type { BackupCheckJson, BackupJson } from '../../printers/documents/snapshots.ts';
+import { fileLines } from './file-rows.ts';
 
 const AGE_UNITS = [
   ['d', DAY_MS],
@@ -82,7 +75,7 @@ export function backupCheckReport(check: BackupCheck): Report {
     ...(newest?.state === 'unchecked' ? ['encrypted content not checked'] : []),
   ];
   return {
-    lines: (view) => [...linesOf(tableOf(columnsAt(nowMs, view), backups, view), view), summary.join(', ')],
+    lines: (view) => [...fileLines(tableOf(columnsAt(nowMs, view), backups, view), view), summary.join(', ')],
     shape: () =>
       jsonObject<BackupCheckJson>({
         ok,

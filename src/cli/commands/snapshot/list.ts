@@ -1,8 +1,8 @@
 import { basename } from 'node:path';
 import { nodeFiles } from '../../../base/files/node-files.ts';
 import { etcdutl, formatSize, printable, type ShellCommand, systemClock, warning } from '../../../base/index.ts';
-import { BackupError, type KeptSnapshot, listBackups } from '../../../operations/backup/index.ts';
-import { linesOf, type Report } from '../../printers/report.ts';
+import { BackupError, type KeptSnapshot, listBackups, type Retention } from '../../../operations/backup/index.ts';
+import type { Report } from '../../printers/report.ts';
 import { jsonObject, type Struct } from '../../printers/shapes/struct.ts';
 import { temporarySpace } from '../../io/spooled-output.ts';
 import { defineCommand } from '../../program/command.ts';
@@ -15,21 +15,25 @@ import { shortAge, fileText } from './backup-check.ts';
 import { runBackupCheck } from '../../command-parts/backup-folder.ts';
 import { orInterrupted } from '../../command-parts/interruptible.ts';
 import type { ListedSnapshot, SnapshotListJson } from '../../printers/documents/snapshots.ts';
+import { identityFlag } from '../../command-parts/lock-flags.ts';
+import { fileLines } from './file-rows.ts';
+import { keepFlags, retentionOf } from './keep-flags.ts';
 
 function backupsReport(list: readonly KeptSnapshot[]): Report {
   const table = {
-    head: ['AGE', 'SIZE', 'REVISION', 'STATE', 'FILE'],
-    rows: list.map(({ path, ageMs, size, revision, problem }) => [
+    head: ['AGE', 'SIZE', 'REVISION', 'STATE', ...(list[0]?.keptBy ? ['KEPT BY'] : []), 'FILE'],
+    rows: list.map(({ path, ageMs, size, revision, problem, keptBy }) => [
       shortAge(ageMs),
       formatSize(size),
       String(revision),
       problem || 'sound',
+      ...(keptBy ? [keptBy.join('+') || 'would be removed'] : []),
       path,
     ]),
     texts: [],
   };
   return {
-    lines: (view) => linesOf(table, view),
+    lines: (view) => fileLines(table, view),
     shape: () => jsonObject<SnapshotListJson>({ snapshots: list.map(backupShape) }),
     table: () => table,
   };
@@ -43,6 +47,7 @@ const backupShape = ({
   size,
   revision,
   problem,
+  keptBy,
 }: KeptSnapshot): Struct<ListedSnapshot> =>
   jsonObject({
     path,
@@ -53,9 +58,10 @@ const backupShape = ({
     revision,
     sound: problem === '',
     problem: problem || undefined,
+    kept_by: keptBy,
   });
 
-async function run(context: Context, directory: string): Promise<void> {
+async function run(context: Context, { directory, keep }: { directory: string; keep: Retention }): Promise<void> {
   const signal = context.io.interrupts('until-output');
   const bar = progressBar(context, 'verifying', formatSize);
   const list = await orInterrupted(signal, () =>
@@ -64,10 +70,12 @@ async function run(context: Context, directory: string): Promise<void> {
         files: nodeFiles,
         clock: systemClock,
         temporarySpace: temporarySpace(context.io),
+        identity: context.identity,
         signal,
         onProgress: ({ doneBytes, totalBytes }) => bar.update(doneBytes, totalBytes),
       },
       directory,
+      keep,
     ),
   ).finally(() => bar.clear());
   context.print.report(backupsReport(list));
@@ -121,11 +129,19 @@ export const command = defineCommand({
   usage: '<directory>',
   long: `List the snapshots that snapshot save --dir has saved in a directory, the newest first, and verify each.
 The exit code is 1 if a snapshot is damaged. snapshot verify checks the backups of any tool, and their age.
-snapshot ls lists the keys in a snapshot.`,
-  examples: ['etcdutl snapshot list /backup -w table'],
-  flags: {},
+snapshot ls lists the keys in a snapshot.
+
+The --keep flags make it a dry run of the rotation: each snapshot is marked with the rules that keep it. Nothing is removed.`,
+  examples: [
+    'etcdutl snapshot list /backup -w table',
+    'etcdutl snapshot list /backup --keep-daily 7 --keep-monthly 12',
+  ],
+  flags: { ...keepFlags, ...identityFlag },
   offline: true,
   prints: () => ['report'],
-  options: (_flags, parsed) => only(parsed, 'snapshot list requires exactly one directory'),
+  options: (flags, parsed) => ({
+    directory: only(parsed, 'snapshot list requires exactly one directory'),
+    keep: retentionOf(flags),
+  }),
   run,
 });

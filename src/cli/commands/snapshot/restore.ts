@@ -15,7 +15,7 @@ import type { Context } from '../../program/context.ts';
 import { badArgs, commandError } from '../../errors/errors.ts';
 import { bool, flagName, type FlagValues, string, stringSlice, uint64 } from '../../flags/index.ts';
 import { progressBar } from '../../io/progress.ts';
-import { lockFlags } from '../../command-parts/lock-flags.ts';
+import { identityFlag, lockFlags } from '../../command-parts/lock-flags.ts';
 import { withSource } from '../../command-parts/snapshot-source.ts';
 import { chooseBackup } from '../../command-parts/backup-folder.ts';
 import { only } from '../../command-parts/arguments.ts';
@@ -61,6 +61,7 @@ const flags = {
     { empty: 'ignored' },
   ),
   replace: bool(false, 'with --as: rename an existing data directory to <dir>.old-<time>'),
+  ...identityFlag,
 } as const;
 
 /** etcdctl has this flag for all commands. */
@@ -196,6 +197,7 @@ async function restoreOn(node: RestoreOnNode, tool: string, context: Context, ch
   const common = {
     source: snapshotSource(io, path),
     sourceName: path,
+    identity: context.identity,
     onProgress: ({ doneBytes, totalBytes }: { doneBytes: number; totalBytes: number | undefined }) =>
       bar.update(doneBytes, totalBytes ?? doneBytes),
     signal,

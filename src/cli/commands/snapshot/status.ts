@@ -7,7 +7,7 @@ import { damageOf } from '../../../offline/snapshot/errors.ts';
 import { withDetails } from '../../errors/errors.ts';
 import { progressBar } from '../../io/progress.ts';
 import { only } from '../../command-parts/arguments.ts';
-import { lockFlags } from '../../command-parts/lock-flags.ts';
+import { identityFlag, lockFlags } from '../../command-parts/lock-flags.ts';
 import { type SourceOptions, withSource } from '../../command-parts/snapshot-source.ts';
 import { formatSize, hint } from '../../../base/index.ts';
 
@@ -34,7 +34,7 @@ export const command = defineCommand({
   examples: ['etcdctl snapshot status backup.db -w table'],
   long: `Check every page and the digest of a snapshot, and print its hash, revision, number of keys, size and storage version.
 It reads a file, the database of a data directory, or with - a snapshot from stdin.`,
-  flags: lockFlags,
+  flags: { ...lockFlags, ...identityFlag },
   offline: true,
   prints: () => ['snapshotStatus'],
   options: ({ timeout }, parsed) => ({

@@ -18,7 +18,7 @@ import { bool, duration, type FlagSpec } from '../../flags/index.ts';
 import { pipeAt } from '../../process/pipes.ts';
 import { backupCheckReport } from './backup-check.ts';
 import { type BackupCheckOptions, isBackupFolder, runBackupCheck } from '../../command-parts/backup-folder.ts';
-import { lockFlags } from '../../command-parts/lock-flags.ts';
+import { identityFlag, lockFlags } from '../../command-parts/lock-flags.ts';
 import { hintsFor, isStored, type SourceOptions, withSource } from '../../command-parts/snapshot-source.ts';
 import { type BackupFigures, verificationMetrics, verifyMetricsSpec } from './verify-metrics.ts';
 import type { VerifyJson } from '../../printers/documents/snapshots.ts';
@@ -96,7 +96,7 @@ async function verifyBackups(context: Context, options: BackupCheckOptions): Pro
   const isEncrypted =
     !options.acceptEncrypted && check.backups.some((backup) => 'isEncrypted' in backup && backup.isEncrypted);
   const hints = [
-    hint`decrypt or unpack each backup, and pipe it into: ${etcdutl`snapshot verify -`}`,
+    hint`for files of age, give their keys with --identity=FILE. Decrypt or unpack any other backup, and pipe it into: ${etcdutl`snapshot verify -`}`,
     ...(isEncrypted ? [hint`to check only the age and size of encrypted backups, add --accept-encrypted`] : []),
   ];
   throw commandError(printable(check.problems.map(({ message }) => message).join('; ')), isUnchecked ? hints : []);
@@ -165,6 +165,7 @@ With -w prometheus, it prints metrics for node_exporter's textfile collector, al
     acceptEncrypted: bool(false, 'count encrypted files as backups, and check only their age and size'),
     strict: bool(false, 'check the paths as backups, and fail on warnings too'),
     ...lockFlags,
+    ...identityFlag,
     ...quietFlag,
   },
   offline: true,

@@ -39,6 +39,7 @@ export const flags = {
     emptyError: '--snapshot needs a filename',
   }),
   skipHashCheck: keyFileFlags.skipHashCheck,
+  identity: keyFileFlags.identity,
   ...writeFlags,
   ...selectionFlags,
   ...prefixFlag,

@@ -8,7 +8,7 @@ import { bool, int64, string } from '../../flags/index.ts';
 import { callerFiles } from '../../process/sudo.ts';
 import { salvageReport } from './reports.ts';
 import { only } from '../../command-parts/arguments.ts';
-import { lockFlags, lockTimeoutMs } from '../../command-parts/lock-flags.ts';
+import { identityFlag, lockFlags, lockTimeoutMs } from '../../command-parts/lock-flags.ts';
 import { temporarySpace } from '../../io/spooled-output.ts';
 import { walDirFlag, withProgress } from './rescue.ts';
 
@@ -20,6 +20,7 @@ const flags = {
   allEntries: bool(false, 'also apply entries that follow a gap in the log, and entries that may be uncommitted'),
   disableAuth: bool(false, 'turn authentication off in the snapshot'),
   ...lockFlags,
+  ...identityFlag,
 } as const;
 
 const EXIT_CODES = { exact: ExitCode.Success, unverified: ExitCode.Unverified, doubtful: ExitCode.Doubtful };
@@ -59,7 +60,12 @@ Exit codes: 0, the result is exact; 6, nothing is known to be missing, but no ch
     const result = await withProgress(context, (dependencies) =>
       withUnpacked(
         [options.source, options.base ?? options.source],
-        { ...dependencies, files: callerFiles(context.io), temporarySpace: temporarySpace(context.io) },
+        {
+          ...dependencies,
+          identity: context.identity,
+          files: callerFiles(context.io),
+          temporarySpace: temporarySpace(context.io),
+        },
         (files, archiveDamage) => salvage({ ...dependencies, files }, { ...options, archiveDamage }),
       ),
     );

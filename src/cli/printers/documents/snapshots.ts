@@ -44,6 +44,11 @@ export interface ListedSnapshot {
   readonly sound: boolean;
   /** Why a file that is not sound cannot be restored. */
   readonly problem?: string;
+  /**
+   * With `--keep` flags: the rules that keep it, of `last`, `within`, `daily`, `weekly` and `monthly`. It is empty if the
+   * snapshot would be removed, and has `other` if the rotation leaves the snapshot alone.
+   */
+  readonly kept_by?: readonly string[];
 }
 
 export interface VerifyJson {

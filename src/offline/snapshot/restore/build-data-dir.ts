@@ -15,6 +15,8 @@ import { copySnapshot, type Progress } from './copy-snapshot.ts';
 import { accessWarnings, adoptAccess } from './new-owner.ts';
 import type { SnapshotSource } from '../source/stream.ts';
 import type { Staging } from './staging.ts';
+import type { KeyFile } from '../source/packed/age.ts';
+import { requireDecodable } from '../verify/verify.ts';
 
 /** The options that every restore has. */
 export interface DataDirOptions {
@@ -27,6 +29,10 @@ export interface DataDirOptions {
   readonly walDir?: string;
   /** Accept a missing or wrong digest, and check the database's pages instead. */
   readonly skipHashCheck?: boolean;
+  /** Opens a snapshot that is encrypted with age. */
+  readonly identity?: KeyFile | undefined;
+  /** Whether to check every record first, because the result takes the place of a member that may work. */
+  readonly checksRecords?: boolean;
   /** Added to the latest revision; requires `markCompacted`. */
   readonly bumpRevision?: bigint;
   readonly markCompacted?: boolean;
@@ -124,10 +130,10 @@ async function build<Result extends Identity>(
   options: DataDirOptions & { readonly log: LogSink },
   identify: Identify<Result>,
 ): Promise<Built<Result>> {
-  const { files = nodeFiles, log, skipHashCheck = false, onProgress, signal } = options;
+  const { files = nodeFiles, log, skipHashCheck = false, signal } = options;
   using database = files.open(paths.database, 'create');
   try {
-    const contentHash = await copySnapshot(files, options.source, database, { skipHashCheck, onProgress, signal });
+    const contentHash = await copySnapshot(files, options.source, database, { ...options, skipHashCheck });
     // Sync most of the data now, asynchronously, so that the later synchronous fsync does not block the event loop for
     // long.
     await database.fdatasyncAsync();
@@ -135,6 +141,7 @@ async function build<Result extends Identity>(
     const copy = new Database(database);
     // Without a verified digest, the file may have been copied while etcd was writing to it, so check all its pages.
     if (skipHashCheck) await checkPages(copy, signal);
+    if (options.checksRecords) await requireDecodable(copy, sourceName(options), signal);
     const lastRecord = inspect(copy, sourceName(options));
     const identity = identify(copy, contentHash);
     const built = { identity, lastRecord, oldestRelease: oldestRelease(copy.bucket(META_BUCKET)) };

@@ -6,6 +6,7 @@ import { SnapshotError } from '../errors.ts';
 import { formatOfFile } from '../source/packed/formats.ts';
 import type { SnapshotSource } from '../source/stream.ts';
 import { snapshotChunks } from '../source/packed/snapshot.ts';
+import type { KeyFile } from '../source/packed/age.ts';
 
 const CHUNK_BYTES = 1024 * 1024;
 
@@ -18,6 +19,7 @@ export interface Progress {
 export interface CopyOptions {
   /** Accept a snapshot with a missing or wrong digest. */
   readonly skipHashCheck: boolean;
+  readonly identity?: KeyFile | undefined;
   readonly onProgress?: ((progress: Progress) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
 }
@@ -36,7 +38,7 @@ export async function copySnapshot(
   options: CopyOptions,
 ): Promise<Uint8Array> {
   if (typeof source !== 'string' || formatOfFile(files, source)) {
-    const chunks = snapshotChunks(source, { files, signal: options.signal });
+    const chunks = snapshotChunks(source, { files, signal: options.signal, identity: options.identity });
     return copyChunks(chunks, target, undefined, options);
   }
   using file = files.open(source, 'read');

@@ -47,6 +47,7 @@ import {
 import { occupantOf, refuseOtherMember } from './other-member.ts';
 import { chooseMembers, type ChosenMembers, restoreToken } from './snapshot-members.ts';
 import { Staging } from './staging.ts';
+import type { KeyFile } from '../source/packed/age.ts';
 
 export interface MemberRestoreOptions extends DataDirOptions {
   /** The member to restore, by its name in the snapshot. */
@@ -104,7 +105,7 @@ export async function restoreMember(options: MemberRestoreOptions): Promise<Rest
     if (occupant && suffix) refuseOtherMember(occupant, snapshot, chosen.voters, name, suffix);
     return chosen;
   };
-  if (typeof options.source === 'string') checkBeforeCopy(files, options.source, choose);
+  if (typeof options.source === 'string') checkBeforeCopy(files, options.source, options.identity, choose);
   const warnings: Message[] = checkDirectories(files, dataDir, walDir).map((text) => warning`${text}`);
   refuseHiddenParts(files, staging.target);
   warnings.push(...killedRestoreWarnings(files, staging.target));
@@ -122,7 +123,12 @@ export async function restoreMember(options: MemberRestoreOptions): Promise<Rest
   };
   const hasRoomForCopy = (bytes: number): boolean => machine.freeBytes(dataDir) >= bytes + SEGMENT_BYTES;
   const place = { database, lockDirectory: machine.lock, requireLogUnused, hasRoomForCopy, keepsOwner: true };
-  const { identity, lastRecord, movedAside, ...built } = await buildDataDir(staging, options, identify, place);
+  const { identity, lastRecord, movedAside, ...built } = await buildDataDir(
+    staging,
+    { ...options, checksRecords: options.replace === true },
+    identify,
+    place,
+  );
   const { membership, learners, mayHaveFormer, revision, bumpRevision } = identity;
   const revisionNow = lastRecord + bumpRevision > revision ? lastRecord + bumpRevision : revision;
   return {
@@ -195,8 +201,13 @@ function unusedSuffix(files: FileSystem, paths: DataDirPaths, time: Date): strin
 /**
  * Refuses a wrong member name before gigabytes are copied. Any other problem with the file is detected during the copy.
  */
-function checkBeforeCopy(files: FileSystem, path: string, check: (snapshot: Database) => void): void {
-  const format = formatOfFile(files, path);
+function checkBeforeCopy(
+  files: FileSystem,
+  path: string,
+  identity: KeyFile | undefined,
+  check: (snapshot: Database) => void,
+): void {
+  const format = formatOfFile(files, path, identity);
   if (format?.reader) return;
   if (format) throw refusalOfFile(files, path, format);
   try {

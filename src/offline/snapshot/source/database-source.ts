@@ -7,6 +7,7 @@ import { dataDirPaths, existingDataDir, KEY_BUCKET } from '../../../storage/sche
 import { openDatabase } from '../../../storage/bbolt/index.ts';
 import { hasDigest } from './digest.ts';
 import { formatOfFile } from './packed/formats.ts';
+import type { KeyFile } from './packed/age.ts';
 
 /** A database that can be read until `release` is called. */
 export interface DatabaseSource extends Releasable {
@@ -21,6 +22,7 @@ export interface SourceOptions {
   readonly signal?: AbortSignal | undefined;
   readonly files?: FileSystem;
   readonly lock?: TakeLock;
+  readonly identity?: KeyFile | undefined;
   /** Takes the temporary file of a stream or packed file. */
   readonly temporarySpace?: TemporarySpace | undefined;
 }

@@ -19,6 +19,8 @@ export class RecordAudit {
   readonly #orphans = new Map<string, string>();
   #notFollowed = 0;
   records = 0;
+  /** The first record on which etcd would stop at its start. */
+  undecodable: string | undefined;
 
   /** @param leases undefined if they could not be read */
   constructor(problems: Problems, leases: LeaseIds | undefined) {
@@ -31,12 +33,17 @@ export class RecordAudit {
       this.records++;
       const problem = this.#revision.read(page.bytes, page.keyStart(i), page.keyEnd(i));
       if (problem) {
-        this.#problems.add(`bucket key, key ${page.key(i).toString('hex')}: ${problem}`);
+        this.reportUndecodable(`bucket key, key ${page.key(i).toString('hex')}: ${problem}`);
         continue;
       }
       this.#checkOrder();
       this.#checkValue(page, i);
     }
+  }
+
+  reportUndecodable(problem: string): void {
+    this.undecodable ??= problem;
+    this.#problems.add(problem);
   }
 
   /** Call this after the last record. */
@@ -56,12 +63,12 @@ export class RecordAudit {
   }
 
   #checkValue(page: Page, index: number): void {
-    const { isTombstone } = this.#revision;
+    const { main, sub, isTombstone } = this.#revision;
     try {
       this.#keyValue.read(page.bytes, page.keyEnd(index), page.valueEnd(index));
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
-      return this.#report(`cannot be decoded: ${error.message}`);
+      return this.reportUndecodable(`revision ${main}_${sub}: cannot be decoded: ${error.message}`);
     }
     // A restore with --bump-revision marks the new revision with a record that has no value.
     const isMark = page.valueEnd(index) === page.keyEnd(index) && !isTombstone;

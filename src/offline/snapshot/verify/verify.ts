@@ -89,6 +89,20 @@ export async function verifySnapshot(path: string, options: StatusOptions = {}):
   });
 }
 
+/**
+ * Refuses a database on which etcd would not start. Records that only contradict each other pass, because etcd serves them.
+ * @throws SnapshotError `invalid`, the signal's reason
+ */
+export async function requireDecodable(database: Database, name: string, signal?: AbortSignal): Promise<void> {
+  const pass = new Pass(database);
+  const { problems } = await runSteps(pass.run(), { signal });
+  const problem = pass.hasSoundPages ? !pass.laterRelease && pass.undecodable : problems[0];
+  if (!problem) return;
+  throw new SnapshotError('invalid', `${name} is damaged, so no data directory was replaced: ${problem}`, {
+    hint: 'use another snapshot, or make a sound one of it with etcdutl salvage',
+  });
+}
+
 /** Whether a file is an intact database that has no etcd v3 keys. A backup of the v2 store contains such a database. */
 export const isOtherDatabase = ({ digest, missingBuckets, problemCount }: Verification): boolean =>
   digest === 'absent' && missingBuckets > 0 && missingBuckets === problemCount;
@@ -167,6 +181,10 @@ class Pass {
     this.#audit = new RecordAudit(this.#problems, this.#leases);
   }
 
+  get undecodable(): string | undefined {
+    return this.#audit.undecodable;
+  }
+
   get doneBytes(): number {
     return this.#checker.pagesSeen * this.#database.meta.pageSize;
   }
@@ -221,7 +239,7 @@ class Pass {
         const isNew = this.laterRelease !== undefined && isUnknownKey(name, page.key(i));
         if (isNew) this.#leaveUnchecked(`${quoteStart(page.key(i))} in the bucket ${name}`);
         const problem = !isNew && check && checkEntry(check, page.key(i), page.value(i));
-        if (problem) this.#problems.add(`bucket ${name}, key ${quoteStart(page.key(i))}: ${problem}`);
+        if (problem) this.#audit.reportUndecodable(`bucket ${name}, key ${quoteStart(page.key(i))}: ${problem}`);
       }
     };
   }

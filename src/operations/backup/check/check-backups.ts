@@ -21,6 +21,7 @@ import {
   type ExaminedFile,
   type Findings,
   isEncrypted,
+  isUnconfirmed,
   nameOf,
   type UndatedBackup,
 } from './results.ts';
@@ -77,9 +78,8 @@ export async function checkBackups(paths: readonly string[], options: CheckOptio
   }
   const ignored = files.filter((file) => !isBackup(file));
   const newest = backups.find((backup) => clusters.includes(backup));
-  // `snapshot save` gives this name to data that it cannot prove to be current, so the file's time says nothing.
-  if (options.maxAgeMs !== undefined && newest !== undefined && /-unconfirmed[^/\\]*$/.test(newest.path))
-    problems.push({ code: 'stale', message: `the newest backup, ${nameOf(newest)}, may lack committed writes` });
+  for (const doubted of options.maxAgeMs === undefined ? [] : clusters.filter(isUnconfirmed))
+    problems.push({ code: 'stale', message: `the newest backup, ${nameOf(doubted)}, may lack committed writes` });
   const ok = problems.length === 0 && !(options.strict === true && warnings.length > 0);
   const described = backups.map((backup) => (strays.has(backup) ? { ...backup, detail: STRAY_DETAIL } : backup));
   return { ok, nowMs, backups: described, newest, clusters, ignored, problems, warnings };
@@ -88,7 +88,9 @@ export async function checkBackups(paths: readonly string[], options: CheckOptio
 /** Returns the reasons why the newest sound backup of a check may not be the backup that the user needs. */
 export function doubtsAboutChoice({ backups, newest, clusters, problems, warnings }: BackupCheck): string[] {
   const newer =
-    backups.slice(0, newest && backups.indexOf(newest)).find((each) => each.savedAtMs !== undefined) ??
+    backups
+      .slice(0, newest && backups.indexOf(newest))
+      .find((each) => each.savedAtMs !== undefined && !(each.state === 'sound' && isUnconfirmed(each))) ??
     (newest ? undefined : backups[0]);
   const findings = [...problems, ...warnings].filter(({ code }) =>
     ['empty', 'lost', 'history', 'cluster', 'age'].includes(code),

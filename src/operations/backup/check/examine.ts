@@ -19,6 +19,7 @@ import {
   identityOf,
   isMemberDatabase,
   isOtherDatabase,
+  lacksKey,
   laterReleaseNote,
   newFormatText,
   openSource,
@@ -106,7 +107,7 @@ const OTHER_DATABASES = /^(53514c69746520666f726d6174|d0cf11e0)/;
 /** Returns one result for a plain file, and one result for each snapshot in an archive. @throws the signal's reason */
 export async function examine(path: string, options: ExamineOptions): Promise<Examined[]> {
   try {
-    const isPacked = formatOfFile(options.files, path)?.reader !== undefined;
+    const isPacked = formatOfFile(options.files, path, options.identity)?.reader !== undefined;
     const databases: Examined[] = [];
     const others: (Examined & { readonly entry: string })[] = [];
     for await (const content of contentsOf(path, options)) {
@@ -134,7 +135,11 @@ export async function examine(path: string, options: ExamineOptions): Promise<Ex
     return found.length + failed.length > 0 ? [...found, ...failed] : [none];
   } catch (error) {
     options.signal?.throwIfAborted();
-    return [failure(error)];
+    const cause = workError(error);
+    if (!lacksKey(cause)) return [failure(error)];
+    // Without its key, the file is still judged by its size and its fingerprint.
+    const unopened = await examine(path, { ...options, identity: undefined });
+    return unopened.map((each) => (each.state === 'unchecked' ? { ...each, detail: cause.message } : each));
   }
 }
 

@@ -18,6 +18,7 @@ import {
   type CheckedBackup,
   type Findings,
   isEncrypted,
+  isUnconfirmed,
   nameOf,
 } from './results.ts';
 
@@ -106,7 +107,12 @@ function usableAmong(backups: readonly CheckedBackup[], acceptEncrypted: boolean
   const needsName = backups.some(namesEtcdData);
   const isAccepted = (backup: CheckedBackup): boolean =>
     acceptEncrypted && isEncrypted(backup) && (!needsName || namesEtcdData(backup));
-  return backups.filter((backup) => backup.state === 'sound' || isAccepted(backup));
+  const usable = backups.filter((backup) => backup.state === 'sound' || isAccepted(backup));
+  // A member that was cut off goes on saving old data under new dates.
+  const isOutdated = (backup: CheckedBackup): boolean =>
+    isUnconfirmed(backup) &&
+    usable.some((other) => !isUnconfirmed(other) && (other.revision ?? 0n) > (backup.revision ?? Infinity));
+  return usable.filter((backup) => !isOutdated(backup));
 }
 
 function countProblems(

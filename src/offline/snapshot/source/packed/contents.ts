@@ -17,7 +17,8 @@ import { spool } from '../spool.ts';
 import { type SnapshotSource, META_BYTES, statedSize } from '../stream.ts';
 import { type ArchivedFile, chunksOf, filesInTar, filesInZip, gunzip, unpackingError } from './archives.ts';
 import { filesInCutZip } from './cut-zip.ts';
-import { formatOf, startsLikeDatabase } from './formats.ts';
+import type { KeyFile } from './age.ts';
+import { type Format, formatOf, startsLikeDatabase } from './formats.ts';
 import { decompressWith } from './program.ts';
 import { decompressZstd } from './zstd.ts';
 
@@ -26,6 +27,8 @@ export interface UnpackOptions {
   /** Where a streamed zip archive is stored temporarily. That is needed because its file list is at its end. */
   readonly temporarySpace?: TemporarySpace | undefined;
   readonly signal?: AbortSignal | undefined;
+  /** Opens the files that are encrypted with age. */
+  readonly identity?: KeyFile | undefined;
   /** The limit on the total bytes of all files at one nesting level. Tests lower this limit and `maxFiles`. */
   readonly limit?: InputLimit;
   readonly maxFiles?: number;
@@ -80,11 +83,13 @@ export async function* contentsOf(source: SnapshotSource, options: UnpackOptions
 }
 
 async function* decompress(
-  reader: 'gzip' | 'zstd' | { readonly program: string },
+  reader: Exclude<Format['reader'], 'tar' | 'zip' | undefined>,
+  head: Buffer,
   bytes: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array, undefined> {
   if (reader === 'gzip') yield* gunzip(bytes);
   else if (reader === 'zstd') yield* decompressZstd(bytes);
+  else if ('identity' in reader) yield* reader.identity.decrypt(head, bytes);
   else yield* decompressWith(reader.program, bytes);
 }
 
@@ -118,7 +123,7 @@ class Unpacker {
     try {
       const { head, chunks } = await peek(rest, META_BYTES);
       const name = packed.names.at(-1);
-      const format = formatOf(head);
+      const format = formatOf(head, this.#options.identity);
       const reader = name === undefined || MAY_HAVE_SNAPSHOT.test(name) ? format?.reader : undefined;
       if (reader === undefined || depth === MAX_DEPTH) {
         const isDatabase = format === undefined && (startsLikeDatabase(head) || statedSize(head) > 0);
@@ -129,7 +134,7 @@ class Unpacker {
       const bytes = depth === 0 ? this.#counted(chunks, 0) : chunks;
       if (reader === 'zip') yield* this.#zip(packed, bytes, depth, path);
       else if (reader === 'tar') yield* this.#each(packed, filesInTar(bytes), depth);
-      else yield* this.open({ ...packed, size: undefined, chunks: decompress(reader, bytes) }, depth + 1);
+      else yield* this.open({ ...packed, size: undefined, chunks: decompress(reader, head, bytes) }, depth + 1);
       // Drain the input, because gzip does not read bytes that follow its own data.
       if (name !== undefined) while ((await iterator.next()).done !== true);
     } finally {

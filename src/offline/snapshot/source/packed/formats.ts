@@ -4,6 +4,7 @@ import process from 'node:process';
 import { readFully } from '../../../../base/files/read-write.ts';
 import { isExecutable } from '../../../../base/files/executable.ts';
 import type { FileSystem } from '../../../../base/index.ts';
+import type { KeyFile } from './age.ts';
 
 /** Enough bytes to recognize a tar archive. */
 export const HEAD_BYTES = 512;
@@ -17,7 +18,9 @@ export interface Format {
   readonly name: string;
   readonly kind: 'compressed' | 'encrypted' | 'archive';
   /** Undefined for a format that is not opened here. */
-  readonly reader?: 'gzip' | 'zstd' | 'tar' | 'zip' | { readonly program: string };
+  readonly reader?: 'gzip' | 'zstd' | 'tar' | 'zip' | { readonly program: string } | { readonly identity: KeyFile };
+  /** Whether `--identity` can open the format. */
+  readonly takesIdentity?: boolean;
   /** The format is opened only if this program is installed. */
   readonly needs?: string;
   /**
@@ -52,7 +55,11 @@ const FORMATS: readonly (readonly [pattern: string, Format])[] = [
   ['504b0304', { name: 'a zip archive', kind: 'archive', command: 'unzip -l', reader: 'zip' }],
   ['377abcaf271c', { name: 'a 7z archive', kind: 'archive', command: '7z l' }],
   [hex('Rar!\x1a\x07'), { name: 'a RAR archive', kind: 'archive', command: 'unrar l' }],
-  [`${hex('age-encryption.org/')}|${hex('-----BEGIN AGE ENCRYPTED FILE')}`, AGE],
+  [
+    hex('age-encryption.org/'),
+    { ...AGE, takesIdentity: true, note: 'or give a snapshot command its key with --identity=FILE' },
+  ],
+  [hex('-----BEGIN AGE ENCRYPTED FILE'), AGE],
   [hex('-----BEGIN PGP MESSAGE'), PGP],
   // An OpenPGP file starts with a session key packet, for a public key or a passphrase. The pattern matches that
   // packet's tag, length and version.
@@ -72,10 +79,11 @@ const TAR: Format = { name: 'a tar archive', kind: 'archive', command: 'tar -tvf
  * Returns undefined for a database or an unknown format. A compressor may copy bbolt's magic number unchanged, so that
  * number counts only in a file that has none of these signatures.
  */
-export function formatOf(head: Buffer): Format | undefined {
+export function formatOf(head: Buffer, identity?: KeyFile): Format | undefined {
   if (TAR_MARK.test(head.toString('latin1', 0, HEAD_BYTES))) return TAR;
   const start = head.toString('hex', 0, 32);
   const format = FORMATS.find(([pattern]) => new RegExp(`^(${pattern})`).test(start))?.[1];
+  if (format?.takesIdentity && identity) return { ...format, reader: { identity } };
   if (format?.needs === undefined) return format;
   const program = findProgram(format.needs);
   return program === undefined
@@ -93,8 +101,8 @@ function findProgram(name: string): string | undefined {
  * Returns a file's format. Returns undefined without reading if the file cannot be read twice, like a named pipe.
  * @throws FileError
  */
-export const formatOfFile = (files: FileSystem, path: string): Format | undefined =>
-  files.stat(path)?.kind === 'file' ? formatOf(headOf(files, path, HEAD_BYTES)) : undefined;
+export const formatOfFile = (files: FileSystem, path: string, identity?: KeyFile): Format | undefined =>
+  files.stat(path)?.kind === 'file' ? formatOf(headOf(files, path, HEAD_BYTES), identity) : undefined;
 
 export function headOf(files: FileSystem, path: string, bytes: number): Buffer {
   using file = files.open(path, 'read');

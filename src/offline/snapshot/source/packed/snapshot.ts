@@ -45,7 +45,7 @@ export async function* snapshotChunks(
   source: SnapshotSource,
   options: UnpackOptions,
 ): AsyncGenerator<Uint8Array, undefined> {
-  const format = typeof source === 'string' ? formatOfFile(options.files, source) : undefined;
+  const format = typeof source === 'string' ? formatOfFile(options.files, source, options.identity) : undefined;
   if (typeof source === 'string' && format && !format.reader) throw refusalOfFile(options.files, source, format);
   const snapshots: Names[] = [];
   const others: Names[] = [];
@@ -131,7 +131,7 @@ export async function withUnpacked<T>(
   });
   try {
     for (const path of new Set(paths)) {
-      if (!formatOfFile(files, path)?.reader) continue;
+      if (!formatOfFile(files, path, options.identity)?.reader) continue;
       const chunks = untilDamage(path, options, (text) => damage.set(path, text));
       spools.set(path, await spool(files, chunks, options));
     }
