@@ -63,6 +63,7 @@ export const GATE = [
   ...inFolder('integration/offline/rescue', 'compact', 'rescue', 'verdicts'),
   ...inFolder(
     'integration/operations',
+    'backup/age',
     'backup/rotation',
     'past/choices',
     'past/compacted-revision',
@@ -150,6 +151,7 @@ export const FULL_ONLY = [
   ),
   ...inFolder('integration/offline/rescue', 'database-ahead', 'migrated', 'previous-commit', 'unfinished'),
   ...inFolder('integration/operations/auth', 'lost-password'),
+  ...inFolder('integration/operations/backup', 'restic'),
   ...inFolder('integration/operations/doctor', 'client-needs', 'faults', 'layouts', 'node-files', 'objects'),
   ...inFolder('integration/operations/doctor/healthy', 'states'),
   ...inFolder(

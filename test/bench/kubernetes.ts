@@ -1,6 +1,7 @@
 /** Benchmarks on a store of Pods, which are copies of a Pod that a real API server has stored. */
-import { createHash } from 'node:crypto';
-import { linkSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { createHash, randomBytes } from 'node:crypto';
+import { linkSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Client } from '../../src/client/index.ts';
@@ -14,9 +15,11 @@ const PODS = 100_000;
 const SNAPSHOT_BYTES = 1e9;
 const PODS_PER_STEP = 10_000;
 const BACKUPS = 30;
+const RANDOM_VALUE_BYTES = 100_000;
 
 export const podsSection = (flags: string): string => `etcdctl get ${flags} of ${PODS} Pods`;
 export const COMPRESS_SECTION = 'etcdctl snapshot save --compress of 1 GB';
+export const ENCRYPT_SECTION = 'etcdctl snapshot save --encrypt of 1 GB';
 
 /** Writes Pods that differ in their names and UIDs. Fifty Pods share an owner. */
 function writePods(client: Client, first: number, count: number): Promise<void> {
@@ -52,7 +55,31 @@ export const podsBench = (report: Report, release: EtcdRelease): Promise<void> =
     }
   });
 
-/** Benchmarks a compressed save against Go's save followed by gzip, and then a rotation over many such backups. */
+async function compareEncrypted(
+  report: Report,
+  release: EtcdRelease,
+  save: string[],
+  directory: string,
+): Promise<void> {
+  const [key, plain, ours] = [join(directory, 'key'), join(directory, 'go.db'), join(directory, 'ours.age')];
+  writeFileSync(key, execFileSync('age-keygen', { stdio: 'pipe' }));
+  const script = '"${@:2}" "$0" && gzip -c "$0" | age -e -i "$1" >"$0.age"';
+  const go = {
+    name: `${goName(release)}, gzip, age`,
+    argv: ['bash', '-c', script, plain, key, release.etcdctl, ...save] as const,
+  };
+  const contenders = [go, ...allTools([])([...save, '--encrypt', `--identity=${key}`, ours])];
+  report.compare(
+    await inTurn(
+      contenders.map((each) => ({ ...each, quiet: true })),
+      2,
+      { warmUps: 0 },
+    ),
+  );
+  report.note(`The data compresses ${(statSync(plain).size / statSync(ours).size).toFixed(1)} to 1.`);
+}
+
+/** Benchmarks a compressed and an encrypted save against Go's save followed by gzip and age, and then a rotation over many such backups. */
 export async function compressBench(report: Report, release: EtcdRelease): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'bench-'));
   const [plain, ours, folder] = [join(directory, 'go.db'), join(directory, 'ours.db.gz'), join(directory, 'backups')];
@@ -78,16 +105,29 @@ export async function compressBench(report: Report, release: EtcdRelease): Promi
       const megabytes = (path: string): string => (statSync(path).size / 1e6).toFixed(1);
       report.note(`Our file has ${megabytes(ours)} MB, and the file of gzip ${megabytes(`${plain}.gz`)} MB.`);
 
+      report.section(ENCRYPT_SECTION, { goal: "at most half the time of Go's, under 200 MB" });
+      await compareEncrypted(report, release, save, directory);
+
       mkdirSync(folder);
       const rotation = allTools([], false)([...save, '--compress', `--dir=${folder}`, `--keep-last=${BACKUPS}`]);
       report.section('etcdctl snapshot save --compress --dir of 1 GB, into an empty folder');
       report.compare(await inTurn(rotation, 1, { warmUps: 0 }));
       // Copies under earlier names take as long to check as real backups.
-      const [first = ''] = readdirSync(folder);
+      const first = readdirSync(folder).find((name) => name.startsWith('etcd-')) ?? '';
       for (let day = 1; day < BACKUPS; day++)
         linkSync(join(folder, first), join(folder, first.replace(/-\d{8}T/, `-${20_000_100 + day}T`)));
       report.section(`etcdctl snapshot save --compress --dir of 1 GB, with a rotation over ${BACKUPS} backups`);
-      report.compare(await inTurn(rotation, 1, { warmUps: 0 }));
+      report.note('An earlier run has compared these backups.');
+      report.compare(await inTurn(rotation, 1, { warmUps: 1 }));
+    });
+    await onServer(release, async (endpoint, client) => {
+      const put = (index: number) => ({
+        key: Buffer.from(`/secrets/${index}`),
+        value: randomBytes(RANDOM_VALUE_BYTES),
+      });
+      await fill(client, SNAPSHOT_BYTES / RANDOM_VALUE_BYTES, put, 10);
+      report.section(`${ENCRYPT_SECTION} that does not compress`);
+      await compareEncrypted(report, release, ['--endpoints', endpoint, 'snapshot', 'save'], directory);
     });
   } finally {
     rmSync(directory, { recursive: true, force: true });

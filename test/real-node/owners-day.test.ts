@@ -4,6 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { beforeAll, expect, it } from 'vitest';
+import { newKey } from '../support/age.ts';
 import { findRelease } from '../support/servers/binaries.ts';
 import { checkNamespaceComesBack } from '../support/deleted-namespace.ts';
 import { printedCommands } from '../support/printed-commands.ts';
@@ -113,10 +114,12 @@ describeOnNode("the owner's day", { kind: 'kubeadm', etcd: findRelease('3.3') },
     await node.until('kubectl get --raw /readyz');
     // The guide asks for this edit.
     if (KUBERNETES_MINOR < 21) await must("sudo sed -i 's#batch/v1$#batch/v1beta1#' examples/backup-cronjob.yaml");
+    await node.write('/etc/etcd/backup.key', (await newKey()).text);
     await must(commands.join('\n'));
     await must('kubectl -n kube-system wait --for=condition=Complete --timeout=5m job/first-backup');
-    await must('sudo etcdutl snapshot verify /var/backups/etcd');
-    const keys = 'etcdutl snapshot get /var/backups/etcd/*.db /registry/configmaps/default/precious --keys-only';
+    await must('sudo etcdutl snapshot verify /var/backups/etcd --identity=/etc/etcd/backup.key');
+    const keys =
+      'etcdutl snapshot get /var/backups/etcd/*.age /registry/configmaps/default/precious --keys-only --identity=/etc/etcd/backup.key';
     expect(await node.must(keys)).toContain('precious');
   });
 });

@@ -14,6 +14,8 @@ const FEATURES = {
   "GNU's tar": () => versionOf('tar').includes('GNU tar'),
   "util-linux's script": () => versionOf('script').includes('util-linux'),
   'Linux with Python': (): boolean => has('/proc') && existsSync('/dev/full') && versionOf('python3') !== '',
+  age: () => versionOf('age') !== '',
+  restic: () => spawnSync('restic', ['version']).status === 0,
   bsdtar: () => versionOf('bsdtar') !== '',
   busybox: () => spawnSync('busybox', ['true']).status === 0,
   'Buildah, as root': (): boolean => has('root') && versionOf('buildah') !== '',

@@ -2,15 +2,24 @@
  * Seeded sequences of writes, restores, wipes and backups on real etcd. A sequence knows the true history of each backup,
  * and reads the state of the cluster through etcd's JSON gateway.
  */
-import { execFileSync } from 'node:child_process';
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, readdirSync, readFileSync, rmSync, watch, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { openClient } from '../../../../src/client/index.ts';
+import { decrypted } from '../../../support/age.ts';
 import { runOffline, runPatiently } from '../../../support/cli.ts';
+import { PATIENT_ENV } from '../../../support/processes/run.ts';
+import { subject } from '../../../support/processes/subject.ts';
 import type { Random } from '../../../support/random.ts';
 import type { EtcdCluster } from '../../../support/servers/etcd-server.ts';
 import { base64 } from '../../../support/servers/gateway.ts';
 import { type Model, readModel } from '../../offline/rescue/history.ts';
+import { Keyring } from './keyring.ts';
+
+export type Packing = 'plain' | 'compressed' | 'encrypted';
+/** A run is killed at a change of the folder, or cannot write its whole file. */
+export type Mishap = 'kill' | 'full disk';
 
 /** What a restore keeps of the cluster's past. */
 interface Past {
@@ -32,25 +41,38 @@ export interface Backup extends Past {
   readonly keyIndex: bigint;
   /** How many restores and wipes came before the backup. */
   readonly epoch: number;
+  /** The secret key of an encrypted backup. */
+  readonly key: string | undefined;
 }
 
 export interface Saved {
-  readonly backup: Backup;
+  /** Undefined if a mishap has ended the run before that. */
+  readonly backup: Backup | undefined;
   readonly previous: Backup | undefined;
   readonly removed: readonly Backup[];
-  /** The files that the folder has now. */
+  /** The backups that the folder has now. */
   readonly names: readonly string[];
+  /** The earlier backups in the folder that the run's keys did not open. */
+  readonly unopened: readonly Backup[];
+  /** The files of the folder and of TMPDIR in which the value of the permanent key can be read. */
+  readonly readable: readonly string[];
 }
+
+const SECRET = 'a value that nobody may read';
 
 const NO_PAST: Past = { changes: [], writes: [], compacted: 0n, authChanges: 0 };
 
 export class Sequence {
   /** The steps so far, for the message of a failed test. */
   readonly steps: string[] = [];
+  readonly keyring: Keyring;
   readonly #cluster: EtcdCluster;
   readonly #random: Random;
   readonly #folder: string;
+  readonly #temporary: string;
   readonly #backups: Backup[] = [];
+  /** Each content that a hidden file of the folder has had. */
+  readonly #hidden: Buffer[] = [];
   #past = NO_PAST;
   #count = 0;
   #epoch = 0;
@@ -60,7 +82,9 @@ export class Sequence {
     this.#cluster = cluster;
     this.#random = random;
     this.#folder = join(cluster.directory, 'backups');
-    mkdirSync(this.#folder);
+    this.#temporary = join(cluster.directory, 'tmp');
+    this.keyring = new Keyring(join(cluster.directory, 'backup.key'));
+    for (const each of [this.#folder, this.#temporary]) mkdirSync(each);
   }
 
   /** Writes a key, changes a user or role, adds an entry that changes nothing, compacts, or stays idle. */
@@ -83,7 +107,8 @@ export class Sequence {
     const key = base64(name);
     this.steps.push(`${step} ${name}`);
     // A backup that shares no key with the previous backup begins a new series, so one key is permanent.
-    if (keys[base64('permanent')] === undefined) await this.#write('kv/put', { key: base64('permanent'), value: key });
+    if (keys[base64('permanent')] === undefined)
+      await this.#write('kv/put', { key: base64('permanent'), value: base64(`${SECRET} ${name}`) });
     else if (step === 'put') await this.#write('kv/put', { key, value: base64(`${this.#random.below(2)}`) });
     else if (step === 'delete' && keys[key]) await this.#write('kv/deleterange', { key });
     else if (step === 'user')
@@ -124,25 +149,86 @@ export class Sequence {
     this.#epoch++;
   }
 
-  /** Saves a backup from a random member, and keeps only the last backup of its series. */
-  async save(compress: boolean): Promise<Saved> {
+  /** Changes the key, finds the lost keys, or removes, damages or turns back the hidden files of the folder. */
+  async meddle(): Promise<void> {
+    const step = this.#random.pick([
+      'change key',
+      'lose key',
+      'find keys',
+      'find keys',
+      'remove',
+      'damage',
+      'turn back',
+    ]);
+    this.steps.push(step);
+    if (step.endsWith(' key')) return this.keyring.change(step === 'change key');
+    if (step === 'find keys') return this.keyring.findAll();
+    for (const name of readdirSync(this.#folder).filter((each) => each.startsWith('.'))) {
+      const [path, bytes] = [join(this.#folder, name), readFileSync(join(this.#folder, name))];
+      if (step === 'remove') rmSync(path);
+      else
+        writeFileSync(
+          path,
+          step === 'damage' ? bytes.subarray(this.#random.below(bytes.length)) : this.#random.pick(this.#hidden),
+        );
+    }
+  }
+
+  /** Saves a backup from a random member, and keeps only the last backups of its series. */
+  async save(packing: Packing, keepLast: number, mishap?: Mishap): Promise<Saved> {
     const endpoint = this.#random.pick(this.#cluster.endpoints);
-    const argv = ['snapshot', 'save', `--dir=${this.#folder}`, '--keep-last=1', `--endpoints=${endpoint}`];
-    if (compress) argv.push('--compress');
-    const before = readdirSync(this.#folder);
-    const name = basename(requireSuccess(await runPatiently(argv, openClient)).trim());
-    this.steps.push(`save ${name}`);
+    const argv = ['snapshot', 'save', `--dir=${this.#folder}`, `--keep-last=${keepLast}`, `--endpoints=${endpoint}`];
+    argv.push(
+      `--compress=${packing === 'compressed'}`,
+      `--encrypt=${packing === 'encrypted'}`,
+      `--identity=${this.keyring.path}`,
+    );
+    const listed = (): string[] => readdirSync(this.#folder).filter((each) => /^etcd-.*Z-/.test(each));
+    const backupOf = (name: string): Backup => this.#backups.findLast((backup) => backup.name === name)!;
+    const before = listed();
+    if (mishap) await this.#runInto(mishap, argv);
+    else requireSuccess(await runPatiently(argv, openClient, { env: { TMPDIR: this.#temporary } }));
+    const names = listed();
+    const name = names.find((each) => !before.includes(each));
+    this.steps.push(`save ${name}, keeping ${keepLast}${mishap ? `, with a ${mishap}` : ''}`);
+    const paths = [this.#folder, this.#temporary].flatMap((folder) =>
+      readdirSync(folder).map((each) => join(folder, each)),
+    );
+    this.#hidden.push(...paths.filter((path) => basename(path).startsWith('.')).map((path) => readFileSync(path)));
+    return {
+      previous: this.#backups.at(-1),
+      removed: before.filter((each) => !names.includes(each)).map(backupOf),
+      unopened: before.map(backupOf).filter(({ key }) => key !== undefined && !this.keyring.present.includes(key)),
+      // gzip writes what it can read of a partial file, and passes other files through.
+      readable: paths.filter((path) =>
+        spawnSync('gzip', ['-dcf', path], { maxBuffer: 2 ** 30 }).stdout.includes(SECRET),
+      ),
+      names,
+      backup: name === undefined ? undefined : await this.#record(name),
+    };
+  }
+
+  async #runInto(mishap: Mishap, argv: readonly string[]): Promise<void> {
+    const script = mishap === 'kill' ? 'exec "$@"' : 'ulimit -f 1; exec "$@"';
+    const env = { ...PATIENT_ENV, PATH: process.env['PATH'], TMPDIR: this.#temporary };
+    const child = spawn('sh', ['-c', script, 'sh', subject('etcdctl'), ...argv], { env, stdio: 'ignore' });
+    let changesLeft = mishap === 'kill' ? this.#random.below(8) : Infinity;
+    const watcher = watch(this.#folder, () => changesLeft-- === 0 && child.kill('SIGKILL'));
+    await once(child, 'exit');
+    watcher.close();
+  }
+
+  async #record(name: string): Promise<Backup> {
+    const key = name.endsWith('.age') ? this.keyring.present[0] : undefined;
+    const stored = readFileSync(join(this.#folder, name));
     // Go's tools restore a compressed backup after the system's gunzip.
-    writeFileSync(this.#copyOf(name), execFileSync('gzip', ['-dcf', join(this.#folder, name)], { maxBuffer: 2 ** 30 }));
-    const names = readdirSync(this.#folder);
-    const gone = before.filter((each) => !names.includes(each));
-    const removed = gone.map((each) => this.#backups.findLast((backup) => backup.name === each)!);
-    const previous = this.#backups.at(-1);
+    const input = key === undefined ? stored : await decrypted(stored, key);
+    writeFileSync(this.#copyOf(name), execFileSync('gzip', ['-dcf'], { input, maxBuffer: 2 ** 30 }));
     const model = await readModel(this.#cluster.gateway);
     const position = { index: await this.#index(), keyIndex: this.#keyIndex, epoch: this.#epoch };
-    const backup = { ...this.#past, ...position, name, model };
+    const backup = { ...this.#past, ...position, name, model, key };
     this.#backups.push(backup);
-    return { backup, previous, removed, names };
+    return backup;
   }
 
   #copyOf(name: string): string {

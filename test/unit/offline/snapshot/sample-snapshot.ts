@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { utf8Encode } from '../../../../src/base/index.ts';
 import { BulkWriter, Database } from '../../../../src/storage/bbolt/index.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
+import { encodeKeyValue, numberField } from '../../../support/offline/history.ts';
 
 type Content = Readonly<Record<string, Readonly<Record<string, Uint8Array | string>>>>;
 
@@ -18,13 +19,16 @@ export const uint64 = (value: number): Buffer => {
   return bytes;
 };
 
+const record = (main: bigint): Buffer =>
+  encodeKeyValue({ key: `key ${main}`, created: main, main, version: 1n, value: 'v' });
+
 /** The database content of a two-member cluster from which one member was removed. */
 export const SAMPLE: Content = {
   alarm: {},
   auth: { authEnabled: '\u0000', authRevision: uint64(1) },
   cluster: { clusterVersion: '3.5.0' },
-  key: Object.fromEntries([2, 3, 4, 9].map((main) => [revisionKey(main), `value ${main}`])),
-  lease: { 'lease id': 'a lease' },
+  key: Object.fromEntries([2, 3, 4, 9].map((main) => [revisionKey(main), record(BigInt(main))])),
+  lease: { [uint64(7).toString('latin1')]: numberField(1, 7n) },
   members: { '1': '{"id":1,"peerURLs":["http://old:1"],"name":"old"}' },
   members_removed: { '2': 'removed' },
   meta: {

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { beforeEach, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { listBackups } from '../../../../src/operations/backup/index.ts';
 import { warningOf } from '../../../support/advice.ts';
 import { MIB, withRoom } from '../../../support/fakes/temporary-space.ts';
@@ -99,15 +99,12 @@ it('the reserve and --min-free count the compressed size', async () => {
 });
 
 it.each([1, 2, 3])(
-  'a compressed folder is rotated like a plain folder, with each backup unpacked once and three held at most (seed %i)',
+  'a compressed folder is rotated like a plain folder, with three unpacked backups held at most (seed %i)',
   async (seed) => {
     const random = new Random(seed);
     const plain = new BackupBench();
-    const opened: string[] = [];
     let mostHeld = 0;
-    bench.files.fault = (operation, path) => {
-      // Each pass over a packed file opens it twice: once to recognize its format.
-      if (operation === 'open' && path.endsWith('.gz')) opened.push(path);
+    bench.files.fault = () => {
       mostHeld = Math.max(mostHeld, bench.machine.open.size);
       return undefined;
     };
@@ -118,11 +115,62 @@ it.each([1, 2, 3])(
       if (step === 'restore') changes = changes.slice(0, 1 + random.below(changes.length));
       const snapshot = snapshotAfter(changes.join(' '), { otherEntries: 10 - random.below(2) });
       const appliedIndex = random.pick([0n, 0n, 99n]);
-      opened.length = 0;
       for (const each of [plain, bench]) await Object.assign(each, { appliedIndex }).save(snapshot, 6);
       expect(bench.names()).toEqual(plain.names());
-      expect(opened.length).toBe(2 * new Set(opened).size);
     }
     expect([mostHeld <= 3, mostHeld >= 2, bench.machine.open.size]).toEqual([true, true, 0]);
   },
 );
+
+/** Saves a snapshot, and returns how many snapshots that run has unpacked into temporary files. */
+async function unpackedBy(changes: string, last: number): Promise<number> {
+  const spooled = vi.spyOn(bench.machine.files, 'open');
+  await bench.save(changes, last);
+  const count = spooled.mock.calls.filter(([path]) => path.startsWith('/tmp/')).length;
+  spooled.mockRestore();
+  return count;
+}
+
+const HIDDEN = '/b/.etcd-abc-h1.compared';
+const writes = (count: number): string => Array.from({ length: count }, (_, at) => `k${at}=1`).join(' ');
+
+describe('the hidden file of comparisons', () => {
+  beforeEach(async () => {
+    for (let count = 1; count <= 6; count++) await bench.save(writes(count));
+  });
+
+  it('lets a run unpack only its own snapshot and the previous backup', async () => {
+    expect(await unpackedBy(writes(7), 5)).toBe(2);
+    expect(bench.names()).toEqual(['r4', 'r5', 'r6', 'r7', 'r8']);
+  });
+
+  it.each([
+    ['is missing', () => bench.files.remove(HIDDEN)],
+    ['has a changed byte', () => bench.files.put(HIDDEN, flipped(bench.files.bytes(HIDDEN), 100))],
+    ['is cut short', () => bench.files.put(HIDDEN, bench.files.bytes(HIDDEN).subarray(0, -70))],
+  ])('is made anew if it %s', async (_, damage) => {
+    damage();
+    expect(await unpackedBy(writes(7), 0)).toBe(7);
+    expect(await unpackedBy(writes(8), 0)).toBe(2);
+  });
+
+  it('does not vouch for another snapshot that was put under a known name', async () => {
+    const path = `/b/${bench.files.list('/b').find((name) => name.includes('-r4.'))}`;
+    bench.files.put(path, gzipSync(snapshotAfter('x=1 y=1 z=1')));
+    expect((await bench.save(writes(7), 1)).removed).toEqual([]);
+  });
+
+  it('does not vouch for a backup that was damaged after its comparison', async () => {
+    const path = `/b/${bench.files.list('/b').find((name) => name.includes('-r6.'))}`;
+    bench.files.put(path, flipped(bench.files.bytes(path), 60));
+    expect((await bench.save(writes(7), 3)).warnings).toEqual([
+      expect.objectContaining({ text: expect.stringContaining(`${path} is damaged`) }),
+    ]);
+    expect(bench.names()).toEqual(['r5', 'r6', 'r7', 'r8']);
+  });
+
+  it('stops no run if it cannot be written', async () => {
+    bench.files.fault = (_, path) => (path.includes('.compared') ? 'EACCES' : undefined);
+    expect((await bench.save(writes(7), 1)).removed).toHaveLength(6);
+  });
+});

@@ -35,7 +35,7 @@ it("if every download is behind the cluster's revision, snapshot save keeps the 
       warnings: [warningOf(expect.stringContaining('it has revision 3, but the cluster had 4'))],
     },
   });
-  expect([downloads(), bench.names()]).toEqual([6, ['r2', 'r3']]);
+  expect([downloads(), bench.names()]).toEqual([6, ['r2', 'r3-unconfirmed']]);
 });
 
 it("snapshot save downloads again if the snapshot is behind the cluster's applied index, without warning that the cluster was restored", async () => {

@@ -75,7 +75,7 @@ it.each([
 });
 
 it.each([
-  ['was restored', 3, ['r2', 'r2', 'h2-r2']],
+  ['was restored', 3, ['r2', 'r2-unconfirmed', 'h2-r2']],
   ['was only behind', 11, ['r2']],
 ])('after an unproved snapshot, the next rotation finds out that its cluster %s', async (_, otherEntries, names) => {
   await bench.save('a=1');
@@ -168,7 +168,7 @@ it('backup rotation removes nothing during a CORRUPT alarm', async () => {
     reason: 'outdated',
     saved: { removed: [], warnings: [warningOf(expect.stringContaining('CORRUPT alarm'))] },
   });
-  expect(bench.names()).toEqual(['r2', 'r3']);
+  expect(bench.names()).toEqual(['r2', 'r3-unconfirmed']);
 });
 
 it('a backup of a member that may lack recent writes is kept, removes nothing, and fails', async () => {
@@ -178,7 +178,7 @@ it('a backup of a member that may lack recent writes is kept, removes nothing, a
     reason: 'outdated',
     saved: { isCurrent: false, removed: [], warnings: [warningOf(expect.stringContaining('may lack recent writes'))] },
   });
-  expect(bench.names()).toEqual(['r3', 'r2']);
+  expect(bench.names()).toEqual(['r3', 'r2-unconfirmed']);
 });
 
 it.each(['a=1 a=2 a=3', 'a=1'])(

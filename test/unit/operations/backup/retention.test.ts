@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { outdated } from '../../../../src/operations/backup/retention.ts';
+import { parsePeriod, type Retention, rulesKeeping } from '../../../../src/operations/backup/retention.ts';
 
 const hourMs = 3_600_000;
 /** One snapshot for each hour before Friday noon, the newest first. */
@@ -11,10 +11,9 @@ const files = Array.from({ length: 24 * 30 }, (_, hours) => ({
   savedAt: new Date(Date.UTC(2026, 11, 18, 12) - hours * hourMs),
   revision: BigInt(10_000 - hours),
 }));
-const kept = (last: number, daily: number, weekly: number): string[] => {
-  const removed = outdated(files, { last, daily, weekly });
-  return files.filter((file) => !removed.includes(file)).map(({ path }) => path);
-};
+const keptBy = (keep: Retention): string[] =>
+  [...rulesKeeping(files, keep, files[0]!.savedAt)].flatMap(([{ path }, rules]) => (rules.length > 0 ? path : []));
+const kept = (last: number, daily: number, weekly: number): string[] => keptBy({ last, daily, weekly });
 
 describe('the retention of snapshots', () => {
   it.each([
@@ -41,4 +40,18 @@ describe('the retention of snapshots', () => {
       expect(kept(last, daily, weekly)).toEqual(expected);
     },
   );
+});
+
+it('--keep-monthly keeps the last snapshot of each month', () => {
+  // The last day of November ended 17 days and 12 hours before.
+  expect(keptBy({ monthly: 12 })).toEqual(['0 h', '421 h']);
+});
+
+it('--keep-within keeps what is younger than its period, but not a snapshot of exactly that age', () => {
+  expect(keptBy({ within: parsePeriod('3h') })).toEqual(['0 h', '1 h', '2 h']);
+  expect(keptBy({ within: parsePeriod('1d2h') })).toHaveLength(26);
+});
+
+it.each(['', '6m', '30', '1w', '2h1d', '-1d', '1.5d'])('%j is not a period', (text) => {
+  expect(parsePeriod(text)).toBeUndefined();
 });

@@ -28,6 +28,8 @@ const WRAPPED: Readonly<Record<string, readonly [bytes: Buffer, what: string, co
 const OPENSSL_NOTE =
   ' (OPTIONS are the options that encrypted it, such as -aes-256-cbc -pbkdf2; if OpenSSL 1.0 encrypted it, give -md md5 instead of -pbkdf2)';
 
+const IDENTITY_NOTE = ' (or give a snapshot command its key with --identity=FILE)';
+
 const COMMANDS = [
   'snapshot status',
   'snapshot verify',
@@ -51,7 +53,7 @@ describe('a snapshot in a format that is not opened', () => {
     async (kind, wrapped) => {
       const [bytes, what, command] = wrapped;
       const path = scratch.put(`a ${kind}`, bytes);
-      const step = `${what.startsWith('encrypted') ? 'decrypt' : 'unpack'} it first${kind === 'enc' ? OPENSSL_NOTE : ''}`;
+      const step = `${what.startsWith('encrypted') ? 'decrypt' : 'unpack'} it first${kind === 'enc' ? OPENSSL_NOTE : kind === 'age' ? IDENTITY_NOTE : ''}`;
       const expected = `Error: ${path} is not a database: it is ${what}\n  hint: ${step}: ${command} '${path}' >snapshot.db\n`;
       for (const words of [...COMMANDS, 'salvage --output=s.db', 'inspect', 'wal'])
         expect(await errorOf([...words.split(' '), path]), words).toBe(expected);

@@ -159,7 +159,7 @@ describe('etcdutl', () => {
     }
     expect(await utl('completion', 'tcsh')).toMatchObject({ code: 1 });
     expect((await utl('__completeNoDesc', 'snapshot', 'status', '--')).out).toBe(
-      '--help\n--timeout\n--write-out\n:4\n',
+      '--help\n--identity\n--timeout\n--write-out\n:4\n',
     );
     expect((await utl('__complete', 'snapshot', 'res')).out).toMatch(/^restore\t/);
   });

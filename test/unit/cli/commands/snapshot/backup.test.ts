@@ -87,7 +87,7 @@ describe('snapshot save --dir', () => {
   it.each([
     [['--skip-existing', '--dir=b'], '--skip-existing needs a filename'],
     [['--skip-existing', '-'], '--skip-existing needs a filename'],
-    [['--keep-last=1', 'file'], '--keep-last, --keep-daily and --keep-weekly need --dir'],
+    [['--keep-last=1', 'file'], 'the --keep flags need --dir'],
     [['--dir=/tmp', 'file'], 'snapshot save takes either a filename or --dir'],
     [['--dir='], 'empty string is passed to --dir option'],
     [['--dir=/tmp', '--min-free=much'], 'invalid --min-free "much": give a number such as 2x'],
