@@ -15,6 +15,10 @@ export type AdviceText = (value: Advice) => string;
 /** An example shows the form of a command, and has no connection. */
 export const exampleText: AdviceText = (example) => adviceText(example, {});
 
+/** Formats an example that must not be pasted as it is, because it would reach another cluster than the failed line. */
+export const exampleWithoutTarget: AdviceText = (example) =>
+  exampleText(example).replace(/\betcdctl(?= )/g, WITHOUT_TARGET.join(' '));
+
 interface Facts extends Omit<Printing, 'connection'> {
   /** A command that prints no advice never calls this function. */
   readonly findConnection?: (() => PrintedConnection) | undefined;

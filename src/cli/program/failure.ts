@@ -6,8 +6,7 @@ import { ExitCode } from '../errors/exit-codes.ts';
 import { FlagError, flagName, UnknownCommandError } from '../flags/index.ts';
 import { dashTexts } from '../flags/typographic-dash.ts';
 import { showsRemarks } from '../io/audience.ts';
-import { WITHOUT_TARGET } from '../../base/advice/render.ts';
-import { exampleText } from '../io/adviser.ts';
+import { exampleWithoutTarget } from '../io/adviser.ts';
 import { withAdviser } from '../io/run.ts';
 import { METRICS_FORMAT } from '../printers/printer.ts';
 import { flagsInGo } from './go-commands.ts';
@@ -36,10 +35,7 @@ function withExample({ adviser, command, args }: CommandLine, error: unknown, ha
   const isMissing = given < argumentCount(command.usage).least || (given === 0 && error.message.includes('argument'));
   const [example] = command.examples;
   if (!isMissing || example === undefined) return error;
-  const shown =
-    adviser.printing.lacksTarget && !command.offline
-      ? exampleText(example).replace(/\betcdctl(?= )/g, WITHOUT_TARGET.join(' '))
-      : example;
+  const shown = adviser.printing.lacksTarget && !command.offline ? exampleWithoutTarget(example) : example;
   const details = [...error.details, advice`for example: ${shown}`];
   return new CliError(error.exitCode, error.message, { details, showUsage: error.showUsage, cause: error });
 }
