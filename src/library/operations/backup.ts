@@ -1,11 +1,10 @@
 import { nodeFiles } from '../../base/files/node-files.ts';
 import { systemClock } from '../../base/index.ts';
-import { parsePeriod, saveBackup as save } from '../../operations/backup/index.ts';
+import { KeyFile, parsePeriod, saveBackup as save } from '../../operations/backup/index.ts';
 import { createInspector } from '../../operations/cluster/index.ts';
 import { ANY, BOOLEAN, CALL, check, checkFields, FUNCTION, type Rule } from '../check.ts';
 import type { CallOptions, ConnectOptions, Login } from '../options.ts';
 import { withCluster } from './access.ts';
-import { KeyFile } from '../../offline/snapshot/source/packed/age.ts';
 
 /** Where `saveBackup` saves the snapshot, and which older backups it keeps. */
 export interface BackupOptions extends CallOptions {

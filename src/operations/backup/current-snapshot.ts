@@ -10,7 +10,8 @@ import { isTransient, requestFailure, type SourceMember } from '../cluster/index
 import { OperationError } from '../../base/operation-error.ts';
 import { damagedSnapshot } from './errors.ts';
 import type { PartFile } from './part-file.ts';
-import { type Packing, type Received, receiveInto, type ReceiveOptions } from './receive.ts';
+import type { Packing } from './gzip.ts';
+import { type Received, receiveInto, type ReceiveOptions } from './receive.ts';
 import type { UnpackedCopies } from './unpacked-copies.ts';
 
 export const MAX_DOWNLOADS = 6;

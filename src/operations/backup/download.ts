@@ -10,9 +10,9 @@ import { reachesSeveralMembers, type SourceMember } from '../cluster/index.ts';
 import { type CurrentSnapshot, downloadCurrent } from './current-snapshot.ts';
 import { type Disk, localDisk } from './disk.ts';
 import { BackupError } from './errors.ts';
-import { compressInto } from './gzip.ts';
+import { compressInto, encryptingKey, type Packing } from './gzip.ts';
 import { PartFile } from './part-file.ts';
-import { encryptingKey, type Packing, receiveInto, type ReceiveOptions } from './receive.ts';
+import { receiveInto, type ReceiveOptions } from './receive.ts';
 import { requireReserve } from './reserve.ts';
 import { UnpackedCopies } from './unpacked-copies.ts';
 

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
+import { assert } from '../../base/index.ts';
 import type { KeyFile } from '../../offline/snapshot/index.ts';
 
 /** On a snapshot of Kubernetes, this level takes a third of gzip's time, for a file 5% larger. Level 3 makes it 26% larger. */
@@ -19,6 +20,23 @@ async function* joined(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer
     heldBytes = 0;
   }
   yield Buffer.concat(held);
+}
+
+export interface Packing {
+  readonly compress?: boolean | undefined;
+  /** Encrypts the compressed snapshot with the first key of `identity`. */
+  readonly encrypt?: boolean | undefined;
+  /** The keys that open the new snapshot, and earlier backups. */
+  readonly identity?: KeyFile | undefined;
+}
+
+/** Returns the key with which a snapshot has to be encrypted. */
+export function encryptingKey({ compress, encrypt, identity }: Packing): KeyFile | undefined {
+  assert(
+    !encrypt || (compress === true && identity !== undefined),
+    'an encrypted snapshot is compressed, and has a key',
+  );
+  return encrypt ? identity : undefined;
 }
 
 /** Passes the chunks to `write` as a gzip stream, which the key encrypts if there is one. Returns the SHA-256 of that stream, in hexadecimal. */

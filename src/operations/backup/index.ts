@@ -12,6 +12,7 @@ export {
 } from './download.ts';
 export { BackupError } from './errors.ts';
 export { type KeptSnapshot, listBackups } from './list.ts';
-export { hasRules, parsePeriod, type Period, type Retention } from './retention.ts';
+export { KeyFile } from '../../offline/snapshot/source/packed/age.ts';
+export { parsePeriod, type Period, type Retention } from './retention.ts';
 export { PartFileError } from './part-file.ts';
 export { type BackupOptions, KeptBackupError, saveBackup, type SavedSnapshot } from './save.ts';

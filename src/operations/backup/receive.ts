@@ -1,11 +1,10 @@
 /** The call that fetches a snapshot. Other modules reach it only through download.ts, which has the remaining guards, or stream.ts. */
-import { assert, childController, type Clock, equalBytes, formatMs, systemClock } from '../../base/index.ts';
+import { childController, type Clock, equalBytes, formatMs, systemClock } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import type { CallBounds, Client } from '../../client/index.ts';
 import { hasDigest, TrailingDigest } from '../../offline/snapshot/source/digest.ts';
 import { damagedSnapshot } from './errors.ts';
-import { compressInto } from './gzip.ts';
-import type { KeyFile } from '../../offline/snapshot/index.ts';
+import { compressInto, encryptingKey, type Packing } from './gzip.ts';
 
 export type OnProgress = (progress: { readonly doneBytes: number; readonly totalBytes: number }) => void;
 
@@ -61,23 +60,6 @@ export async function* receive(
   const { expected, actual } = digest.finish();
   if (!equalBytes(expected, actual)) throw damagedSnapshot('its digest differs');
   return { version, sha256: Buffer.from(digest.finishWhole()).toString('hex') };
-}
-
-export interface Packing {
-  readonly compress?: boolean | undefined;
-  /** Encrypts the compressed snapshot with the first key of `identity`. */
-  readonly encrypt?: boolean | undefined;
-  /** The keys that open the new snapshot, and earlier backups. */
-  readonly identity?: KeyFile | undefined;
-}
-
-/** Returns the key with which a snapshot has to be encrypted. */
-export function encryptingKey({ compress, encrypt, identity }: Packing): KeyFile | undefined {
-  assert(
-    !encrypt || (compress === true && identity !== undefined),
-    'an encrypted snapshot is compressed, and has a key',
-  );
-  return encrypt ? identity : undefined;
 }
 
 /** Passes a snapshot to `write`, and waits for each call. */

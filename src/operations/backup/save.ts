@@ -2,7 +2,6 @@ import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
 import { bugBehind } from '../../base/bugs.ts';
 import { TemporaryFileError, TemporarySpace } from '../../base/files/temporary-space.ts';
-import { discardTree } from '../../base/files/directories.ts';
 import {
   assert,
   type Clock,
@@ -24,7 +23,7 @@ import { BackupError, damagedSnapshot } from './errors.ts';
 import { type BackupFile, backupName, backupsIn, packedBackupWarnings } from './files.ts';
 import type { Found, Histories, Newcomer } from './histories.ts';
 import { lockPartFile, removeLeftovers, withLeftovers } from './leftovers.ts';
-import type { Packing } from './receive.ts';
+import type { Packing } from './gzip.ts';
 import { hasRules, type Retention } from './retention.ts';
 import { type Rotation, rotate } from './rotate.ts';
 import type { UnpackedCopies } from './unpacked-copies.ts';
@@ -126,15 +125,8 @@ export async function saveBackup(dependencies: BackupDependencies, options: Back
   const leftovers = removeLeftovers({ files, disk, directory, clusterId }, startMs);
   using partLocks = new DisposableStack();
   const v2 = await v2KeysWarnings({ inspector, endpoint: first.endpoint, version, timeoutMs: access.requestTimeoutMs });
-  const run = {
-    directory,
-    keep,
-    clusterId,
-    earlier,
-    savedAt: new Date(startMs),
-    isCompressed: compress,
-    isEncrypted: encrypt,
-  };
+  const packing = { isCompressed: compress, isEncrypted: encrypt };
+  const run = { directory, keep, clusterId, earlier, savedAt: new Date(startMs), ...packing };
   let examined: Examined | undefined;
   const outdated = await downloadSnapshot(
     {
@@ -156,12 +148,8 @@ export async function saveBackup(dependencies: BackupDependencies, options: Back
       path: join(directory, `etcd-${clusterId}-${randomInt(MAX_PART_NUMBER)}.db`),
       onPartFile: (path) => partLocks.use(lockPartFile(path)),
       nameOf: async (snapshot, copies, isUnconfirmed) => {
-        examined = await examine(
-          dependencies,
-          { ...run, isUnconfirmed },
-          { ...snapshot, warnings: [...snapshot.warnings, ...v2] },
-          copies,
-        );
+        const warned = { ...snapshot, warnings: [...snapshot.warnings, ...v2] };
+        examined = await examine(dependencies, { ...run, isUnconfirmed }, warned, copies);
         return examined.file.path;
       },
     },

@@ -16,7 +16,8 @@ export function fileLines(table: Listing, view: View): string[] {
   if (view.columns === undefined || rows.length === 0 || !names.every((name) => name.startsWith(folder)))
     return linesOf({ ...table, rows }, view);
   names = names.map((name) => name.slice(folder.length));
-  const lines = (): string[] => linesOf({ ...table, rows: rows.map((row, at) => row.with(-1, names[at] ?? '')) }, view);
+  const lines = (): string[] =>
+    linesOf({ ...table, rows: rows.map((row, at) => [...row.slice(0, -1), names[at] ?? '']) }, view);
   const [start = '', end = ''] = COMMON_PARTS.map((part) => {
     const text = part.exec(names[0] ?? '')?.[0] ?? '';
     const isTooWide = lines().some(({ length }) => length > (view.columns ?? Infinity));
