@@ -59,6 +59,8 @@ const rules: Readonly<Record<keyof ClusterOptions, Rule>> = {
     takes: 'an object of keys and values, the path of a YAML, JSON or snapshot file, or the bytes of a snapshot',
     allows: (value) => (typeof value === 'string' ? value !== '' : types.isUint8Array(value) || isRecord(value)),
   },
+  fromPrefix: { takes: 'a string', allows: (value) => typeof value === 'string' },
+  toPrefix: { takes: 'a string', allows: (value) => typeof value === 'string' },
   flatten: { takes: 'true or false', allows: (value) => typeof value === 'boolean' },
   tls: {
     takes: 'true, false or { ca, cert, key, client: false | { cert, key } }, each PEM or a path',

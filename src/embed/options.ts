@@ -45,6 +45,10 @@ export interface CommonOptions {
   readonly data?: string | Uint8Array | Readonly<Record<string, unknown>> | undefined;
   /** Makes a key of each leaf of `data`, such as `/db/host`, as `etcdctl import --flatten` does. Default: false. */
   readonly flatten?: boolean | undefined;
+  /** Takes only the keys of `data` with this prefix, as `etcdctl import --from-prefix` does. */
+  readonly fromPrefix?: string | undefined;
+  /** Replaces `fromPrefix` in the keys of `data`, as `etcdctl import --to-prefix` does. Default: the names stay. */
+  readonly toPrefix?: string | undefined;
   /** Enables authentication as `root`. `true` generates a password (`Cluster.credentials`). Default: false. */
   readonly auth?: boolean | { readonly rootPassword: string } | undefined;
   /**

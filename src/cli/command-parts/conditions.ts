@@ -3,12 +3,12 @@ import { OperationError } from '../../base/operation-error.ts';
 import type { Condition } from '../../operations/key-edits/index.ts';
 import { badArgs, CliError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
-import { type FlagValues, int64, string } from '../flags/index.ts';
+import { type FlagValues, int64, singleString } from '../flags/index.ts';
 import { keyBytes } from './ranges.ts';
 
 export const conditionFlags = {
   ifModRev: int64(0n, 'only if the key was last changed at this revision (0: does not exist); otherwise exit with 8'),
-  ifValue: string('', 'only if the key has this value; otherwise exit with 8', { empty: 'meaningful' }),
+  ifValue: singleString('only if the key has this value; otherwise exit with 8', { empty: 'meaningful' }),
 } as const;
 
 /**

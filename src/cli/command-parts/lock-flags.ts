@@ -1,4 +1,4 @@
-import { bool, credentialFile, duration } from '../flags/index.ts';
+import { bool, credentialFile, duration, onlyOnce } from '../flags/index.ts';
 
 /** The flag of commands that open a database file. All etcdutl commands accept it. */
 export const lockFlags = {
@@ -7,7 +7,10 @@ export const lockFlags = {
 
 /** The flag of every command that reads a snapshot. The command finds its keys in `context.identity`. */
 export const identityFlag = {
-  identity: credentialFile('open encrypted snapshots with the keys in this file of age-keygen', { empty: 'refused' }),
+  identity: {
+    ...credentialFile('open encrypted snapshots with the keys in this file of age-keygen', { empty: 'refused' }),
+    join: onlyOnce,
+  },
 } as const;
 
 /** The flags of commands that read keys from a database file. */

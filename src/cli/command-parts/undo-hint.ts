@@ -1,7 +1,8 @@
 /** Shows a person the commands that revert a change. */
 import { advice, etcdctl, rawText } from '../../base/index.ts';
-import { formatRevisions, revisionsOf, undoScopes } from '../../operations/rollback/index.ts';
-import type { Connection } from '../../operations/guarded-writer/index.ts';
+import { formatRevisions, narrowScopes, revisionsOf, undoScopes } from '../../operations/rollback/index.ts';
+import type { List } from '../../base/list.ts';
+import type { Connection, GuardedChange } from '../../operations/guarded-writer/index.ts';
 import { showsRemarks } from '../io/audience.ts';
 import type { Context } from '../program/context.ts';
 import type { TypedRange } from './ranges.ts';
@@ -18,6 +19,10 @@ export const wordsFor = (key: Uint8Array, isPrefix: boolean): RangeWords => ({
   fromKey: false,
   mistypedEnd: undefined,
 });
+
+/** Returns ranges that cover the keys of a plan. */
+export const rangesOf = (changes: List<GuardedChange>): RangeWords[] =>
+  narrowScopes(changes.map(({ key }) => key)).map(({ key, isPrefix }) => wordsFor(key, isPrefix));
 
 export function showUndo(context: Context, revisions: readonly bigint[], range: RangeWords): void {
   if (revisions.length > 0 && showsRemarks(context)) reportUndo(context, revisions, range);

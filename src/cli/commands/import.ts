@@ -8,6 +8,7 @@ import {
   type ImportOptions,
   type ImportPlan,
   planImport,
+  prefixesOf,
   readInput,
 } from '../../operations/export-import/index.ts';
 import { changeKind, inKeyOrder } from '../../operations/rollback/index.ts';
@@ -15,9 +16,9 @@ import { factTable, type Report } from '../printers/report.ts';
 import { jsonObject } from '../printers/shapes/struct.ts';
 import { defineCommand } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
-import { badArgs } from '../errors/errors.ts';
+import { badArgs, commandError } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
-import { bool, string } from '../flags/index.ts';
+import { bool, string, stringArray } from '../flags/index.ts';
 import { chunksOf } from '../process/pipes.ts';
 import { isPersonAtShell } from '../io/audience.ts';
 import { confirm } from '../io/confirm.ts';
@@ -27,9 +28,18 @@ import { writingAccess } from '../command-parts/writing-access.ts';
 import { userOf } from '../command-parts/user.ts';
 import { type GuardFlags, printedGuardFlags, renamingGuardFlags } from '../command-parts/guard-flags.ts';
 import { readEncryptionConfig } from '../command-parts/values/encryption-config.ts';
-import { changeLines, changesJson, MAX_LISTED_CHANGES, requireConfirmable } from '../command-parts/planned-changes.ts';
+import {
+  changeLines,
+  changesJson,
+  checkDiffFormat,
+  diffFlag,
+  listValues,
+  requireConfirmable,
+} from '../command-parts/planned-changes.ts';
 import { stopError } from '../command-parts/outcome.ts';
-import { showUndoOfKeys } from '../command-parts/undo-hint.ts';
+import { mappingFlags } from '../command-parts/mapping-flags.ts';
+import { rangesOf, showUndoOfKeys } from '../command-parts/undo-hint.ts';
+import { WayBack } from '../command-parts/way-back.ts';
 import { keyBytes } from '../command-parts/ranges.ts';
 import type { ImportJson, RollbackChange } from '../printers/documents/keys.ts';
 
@@ -44,12 +54,14 @@ interface Options extends Omit<ImportOptions, keyof GuardFlags | 'encryption'>, 
   readonly path: string;
   readonly flatten: boolean;
   readonly dryRun: boolean;
+  readonly diff: boolean;
   readonly exitCode: boolean;
 }
 
 async function run(context: Context, options: Options): Promise<number> {
   const { io } = context;
   const { path } = options;
+  checkDiffFormat(context, options);
   if (path === '-' && io.stdin.isTty)
     throw badArgs('import needs a file, or an export piped to stdin, but stdin is a terminal');
   // The keys are spooled because they are read several times. This includes a regular file, which could change after it
@@ -77,22 +89,32 @@ async function importWith(context: Context, spool: Spool, options: Options): Pro
   const plan = await planImport(dependencies, input, { ...options, encryption, withSlashes }).finally(() =>
     bars.comparing.clear(),
   );
-  const report = importReport(plan, options.dryRun);
+  const limit = await listValues(
+    context,
+    options,
+    plan.store,
+    inKeyOrder(plan.changes.slice(0, options.diff ? plan.changes.length : 0)),
+  );
+  const report = importReport(plan, options.dryRun, limit);
   if (options.dryRun) {
-    for (const line of previewOf(plan)) context.report(line);
+    for (const line of plan.changes.length > 0 ? previewOf(plan) : []) context.report(line);
     context.print.report(report);
   }
+  // The comparison is complete, so it must not fail because this user could not write the changes.
+  if (options.exitCode) return exitCodeOf(plan);
   await checkImport(dependencies, plan, options.dryRun);
   if (!options.dryRun) {
-    if (options.prune && plan.changes.length > 0) await confirmPruning(context, plan);
+    const prunes = options.prune.length > 0;
+    if (prunes && plan.changes.length > 0) await confirmPruning(context, plan, limit);
     await plan.admission.confirm();
-    // Until here, a signal may end the process at once, because nothing has been written.
-    const signal = context.io.interrupts();
-    const { revisions, written, stop } = await applyImport(dependencies, plan, signal);
+    const wayBack = new WayBack(context, () => rangesOf(plan.changes));
+    const control = wayBack.begin();
+    const outcome = await applyImport(dependencies, plan, control);
+    const { revisions, written, stop } = outcome;
     bars.writing.clear();
     if (stop === undefined) context.print.report(report);
     // Scripts that run import on a terminal may read stderr with its output.
-    if (isPersonAtShell(context.io) || options.prune)
+    if (!wayBack.showIfUncertain(outcome) && (isPersonAtShell(context.io) || prunes))
       await showUndoOfKeys(context, plan.store, revisions, {
         keys: plan.changes.map(({ key }) => key),
         isPrefix: false,
@@ -100,34 +122,45 @@ async function importWith(context: Context, spool: Spool, options: Options): Pro
       });
     if (stop !== undefined) {
       context.report(
-        `${written} of ${plan.changes.length} ${options.prune ? 'changes were made' : 'keys were imported'}; to continue, run the same command with --resume`,
+        `${written} of ${plan.changes.length} ${prunes ? 'changes were made' : 'keys were imported'}; to continue, run the same command with --resume`,
       );
-      throw stopError(stop, { progress: 'import stopped', signal });
+      throw stopError(stop, { progress: 'import stopped', signal: control.signal });
     }
   }
   if (plan.incompleteness !== undefined) throw plan.incompleteness;
-  return options.exitCode && plan.changes.length > 0 ? ExitCode.Error : ExitCode.Success;
+  return ExitCode.Success;
 }
 
-async function confirmPruning(context: Context, { changes, report, deleted }: ImportPlan): Promise<void> {
+function exitCodeOf({ changes, report, incompleteness }: ImportPlan): number {
+  if (incompleteness !== undefined) throw incompleteness;
+  if (changes.length > 0) return ExitCode.ConditionFalse;
+  if (report.equal + report.skipped === 0) throw commandError('nothing was compared, because the input has no keys');
+  return ExitCode.Success;
+}
+
+async function confirmPruning(
+  context: Context,
+  { changes, report, deleted }: ImportPlan,
+  limit: number,
+): Promise<void> {
   const { io, settings } = context;
   const counts = `${report.added} to add, ${report.replaced} to replace, ${deleted} to delete`;
-  const lines = [...changeLines(inKeyOrder(changes), settings.hex, MAX_LISTED_CHANGES), counts].join('\n');
+  const lines = [...changeLines(inKeyOrder(changes), settings.hex, limit), counts].join('\n');
   requireConfirmable(context, lines);
   await confirm(io, settings.yes, { text: `${lines}\nApply these changes?` });
 }
 
 function commandWithSlashes(options: Options): ShellCommand {
-  const { path, flatten, ifExists, expiredLeases, includeLocks, resume, dryRun, exitCode, prune } = options;
+  const { path, flatten, ifExists, expiredLeases, includeLocks, resume, dryRun, diff, exitCode, prune } = options;
   const flags = {
     fromPrefix: rawText(asFolder(options.fromPrefix)) || undefined,
     toPrefix: rawText(asFolder(options.toPrefix)),
     ifExists: ifExists === 'fail' ? undefined : ifExists,
     expiredLeases: expiredLeases === 'fail' ? undefined : expiredLeases,
-    prune: prune && rawText(prune),
+    prune: prune.map((prefix) => rawText(prefix)),
     ...printedGuardFlags(options),
   };
-  return etcdctl`import ${path === '-' ? 'FILE' : path} ${{ ...flags, flatten, includeLocks, resume, dryRun, exitCode }}`;
+  return etcdctl`import ${path === '-' ? 'FILE' : path} ${{ ...flags, flatten, includeLocks, resume, dryRun, diff, exitCode }}`;
 }
 
 /** Shows how the first keys of the input are stored. It shows no values, which may be secrets. */
@@ -141,7 +174,7 @@ function previewOf({ renaming, nested }: ImportPlan): string[] {
   ];
 }
 
-function importReport({ report, leftOut, deleted, changes }: ImportPlan, isDryRun: boolean): Report {
+function importReport({ report, leftOut, deleted, changes }: ImportPlan, isDryRun: boolean, limit: number): Report {
   const { added, replaced, equal, skipped } = report;
   const listed = inKeyOrder(changes.slice(0, isDryRun ? changes.length : 0));
   const counts = { ...report, ...(deleted !== undefined && { deleted }), ...(leftOut > 0 && { left_out: leftOut }) };
@@ -154,7 +187,7 @@ function importReport({ report, leftOut, deleted, changes }: ImportPlan, isDryRu
     : `${added} added, ${replaced} replaced, ${equal} equal${more}`;
   return {
     *lines({ columns, hex }) {
-      yield* changeLines(listed, hex, Number.POSITIVE_INFINITY);
+      yield* changeLines(listed, hex, limit);
       yield columns === undefined ? `+ ${added} ~ ${replaced} = ${equal}${more}` : words;
     },
     shape: () =>
@@ -185,15 +218,10 @@ another client is lost.`,
     'etcdctl import keys.jsonl --if-exists=replace --dry-run',
     'etcdctl import keys.jsonl --from-prefix=/app/ --to-prefix=/copy/',
     'etcdctl import config.yaml --flatten --to-prefix=/app/',
-    'etcdctl import app.yaml --prune=/app/ --if-exists=replace --dry-run --exit-code',
+    'etcdctl import app.yaml --prune=/app/ --if-exists=replace --dry-run --diff --exit-code',
   ],
   flags: {
-    fromPrefix: string('', 'import only the keys with this prefix', { empty: 'ignored' }),
-    toPrefix: string('', 'replace --from-prefix with this prefix (default: keep the prefix)', { empty: 'meaningful' }),
-    flatten: bool(
-      false,
-      'make a key of each leaf of nested YAML or JSON, such as /db/host (default: one value in JSON)',
-    ),
+    ...mappingFlags(),
     ifExists: string('fail', 'what to do if keys exist: fail, skip or replace', { values: policies, empty: 'invalid' }),
     expiredLeases: string(
       'fail',
@@ -203,10 +231,14 @@ another client is lost.`,
     includeLocks: bool(false, 'also import the keys of locks and elections'),
     ...renamingGuardFlags,
     dryRun: bool(false, 'list the keys that would change, and write nothing'),
-    exitCode: bool(false, 'with --dry-run: exit with 1 if keys would change'),
-    prune: string('', 'also delete the keys below this prefix that the input lacks, unless they have a lease', {
-      empty: 'refused',
-    }),
+    ...diffFlag,
+    exitCode: bool(false, 'with --dry-run: exit with 8 if keys would change'),
+    prune: stringArray(
+      'also delete the keys below this prefix that the input lacks, unless they have a lease; may be repeated',
+      {
+        empty: 'refused',
+      },
+    ),
     resume: bool(false, 'continue an interrupted import: skip keys that already have the same value'),
   },
   mutatesCluster: ({ dryRun }) => !dryRun,
@@ -220,19 +252,20 @@ another client is lost.`,
     const expiredLeases = leasePolicies.find((name) => name === flags.expiredLeases);
     if (expiredLeases === undefined) throw badArgs('--expired-leases must be fail, skip or permanent');
     if (flags.exitCode && !flags.dryRun) throw badArgs('--exit-code needs --dry-run');
-    if (/[^/]$/.test(flags.prune)) throw badArgs('the prefix of --prune must end with a slash');
-    if (flags.prune !== '' && flags.fromPrefix !== '')
-      throw badArgs('--prune cannot be combined with --from-prefix, which leaves out keys of the input');
-    // Flattened keys begin with a slash, which a prefix such as /app/ must not double.
-    const fromPrefix = flags.fromPrefix || (flags.flatten && flags.toPrefix.endsWith('/') ? '/' : '');
+    if (flags.prune.some((prefix) => !prefix.endsWith('/')))
+      throw badArgs('the prefix of --prune must end with a slash');
+    const { fromPrefix, toPrefix } = prefixesOf({
+      ...flags,
+      toPrefix: given.has('toPrefix') ? flags.toPrefix : undefined,
+    });
     return {
       ...flags,
       path,
       fromPrefix: keyBytes(fromPrefix),
-      toPrefix: keyBytes(given.has('toPrefix') ? flags.toPrefix : flags.fromPrefix),
+      toPrefix: keyBytes(toPrefix),
       ifExists,
       expiredLeases,
-      prune: flags.prune === '' ? undefined : keyBytes(flags.prune),
+      prune: flags.prune.map((prefix) => keyBytes(prefix)),
       // Keys that are equal are no difference.
       resume: flags.resume || flags.exitCode,
     };

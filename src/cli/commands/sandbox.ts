@@ -19,12 +19,13 @@ import { counted } from '../../base/plural.ts';
 import type { RunningSandbox, SandboxOptions } from '../../embed/sandbox/index.ts';
 import { chooseBackup } from '../command-parts/backup-folder.ts';
 import { identityFlag } from '../command-parts/lock-flags.ts';
+import { mappingFlags } from '../command-parts/mapping-flags.ts';
 import { orInterrupted } from '../command-parts/interruptible.ts';
 import { type AnyCommand, defineCommand } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
 import { badArgs, CliError, commandError } from '../errors/errors.ts';
 import { ExitCode, interruptExitCode } from '../errors/exit-codes.ts';
-import { bool, credentialFile, type FlagValues, int, string } from '../flags/index.ts';
+import { bool, credentialFile, type FlagValues, int, singleString, string } from '../flags/index.ts';
 import { exampleText } from '../io/adviser.ts';
 import type { ChildExit, ChildOptions } from '../io/io.ts';
 import { hasShell, prepareShell } from './sandbox-shell.ts';
@@ -33,9 +34,10 @@ const flags = {
   size: int(1, 'number of members'),
   port: int(0, 'port of the first member; the others use the next ones (0: any free ports)'),
   dataDir: string('', 'directory to keep the data in (default: in memory)', { empty: 'ignored' }),
-  data: string('', 'start with the keys of this snapshot, data directory, or file that import reads', {
+  data: singleString('start with the keys of this snapshot, data directory, or file that import reads', {
     empty: 'refused',
   }),
+  ...mappingFlags('with --data: '),
   ...identityFlag,
   tls: bool(false, 'use TLS, with certificates like those of kubeadm'),
   clientCertAuth: bool(true, 'with --tls: require a certificate of every client'),
@@ -124,7 +126,7 @@ async function runShell(
 }
 
 /** `--data` is read by the code of import and snapshot get, whose hints name the flags of those commands. */
-const FLAGS_OF_READERS = /--(skip-hash-check|max-request-bytes|from-prefix|expired-leases)\b/;
+const FLAGS_OF_READERS = /--(skip-hash-check|max-request-bytes|expired-leases)\b/;
 
 async function started(start: () => Promise<RunningSandbox>): Promise<RunningSandbox> {
   try {
@@ -200,7 +202,10 @@ function introduction(
 }
 
 function tlsOf(
-  given: Omit<FlagValues<typeof flags>, 'size' | 'port' | 'dataDir' | 'data' | 'auth'>,
+  given: Omit<
+    FlagValues<typeof flags>,
+    'size' | 'port' | 'dataDir' | 'data' | keyof ReturnType<typeof mappingFlags> | 'auth'
+  >,
 ): Pick<SandboxOptions, 'tls' | 'certificates' | 'clientCertAuth'> {
   const { tls, clientCertAuth, tlsCa, tlsCert, tlsKey, tlsClientCert, tlsClientKey } = given;
   if (![tlsCa, tlsCert, tlsKey, tlsClientCert, tlsClientKey].some(Boolean)) {
@@ -234,7 +239,10 @@ The command finds etcdctl and etcdutl even if they are not installed; installed 
 The shell reads none of your start-up files, runs this etcdctl, and asks before a change goes to another cluster.`,
     flags,
     offline: true,
-    options: ({ size, port, dataDir, data, auth, ...tls }, { args, argsBeforeDash, given }): Options => {
+    options: (
+      { size, port, dataDir, data, flatten, fromPrefix, toPrefix, auth, ...tls },
+      { args, argsBeforeDash, given },
+    ): Options => {
       if (args.length > 0 && argsBeforeDash !== 0) {
         throw badArgs(
           `sandbox command takes the command to run after --, as in: ${exampleText(etcdctl`sandbox -- npm test`)}`,
@@ -248,12 +256,19 @@ The shell reads none of your start-up files, runs this etcdctl, and asks before 
       if (port < 0 || (port > 0 && port + size - 1 > LARGEST_PORT)) {
         throw badArgs(`invalid --port ${port}: must be 0 to ${LARGEST_PORT - size + 1}`);
       }
+      const mapping = {
+        ...(flatten && { flatten }),
+        ...(fromPrefix !== '' && { fromPrefix }),
+        ...(given.has('toPrefix') && { toPrefix }),
+      };
+      if (data === '' && Object.keys(mapping).length > 0)
+        throw badArgs('--flatten, --from-prefix and --to-prefix need --data');
       return {
         cluster: {
           size,
           port,
           dataDir: dataDir || undefined,
-          ...(data !== '' && { data }),
+          ...(data !== '' && { data, ...mapping }),
           ...tlsOf(tls),
           ...(given.has('auth') && { auth }),
           tmpDir: tmpdir(),

@@ -17,7 +17,7 @@ export const ExitCode = {
   Unverified: 6,
   /** `salvage` wrote a snapshot that may differ from the member's original data. */
   Doubtful: 7,
-  /** A condition, such as `put --if-absent` or `get --must-exist`, was false. Nothing was changed. */
+  /** A condition, such as `put --if-absent` or `get --must-exist`, was false, or a comparison has found differences. Nothing was changed. */
   ConditionFalse: 8,
   /** `lock` has given up waiting. It is EX_TEMPFAIL of sysexits.h, which the command that it runs is unlikely to use. */
   LockHeld: 75,

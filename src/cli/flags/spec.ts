@@ -75,6 +75,23 @@ export const bool = (value: boolean, usage: string, extra?: Extra): FlagSpec<boo
 export const string = (value: string, usage: string, extra?: Extra): FlagSpec<string> =>
   spec('string', value, value === '' ? '' : quote(value), usage, (text) => text, extra);
 
+/** A flag that a user might repeat to mean both values. Taking the last value would silently drop the first. */
+export const singleString = (usage: string, extra?: Extra): FlagSpec<string> => ({
+  ...string('', usage, extra),
+  join: onlyOnce,
+});
+
+export function onlyOnce(earlier: string, later: string): string {
+  if (earlier !== '' && earlier !== later) throw new Error('the flag takes only one value, and is given twice');
+  return later;
+}
+
+/** One value for each time that the flag is given. A value may have commas. An empty value makes the whole list empty. */
+export const stringArray = (usage: string, extra?: Extra): FlagSpec<readonly string[]> => ({
+  ...spec<readonly string[]>('stringArray', [], '', usage, (text) => (text === '' ? [] : [text]), extra),
+  join: (earlier, later) => (earlier.length === 0 || later.length === 0 ? [] : [...earlier, ...later]),
+});
+
 /** The path of a file that may hold a private key. */
 export const credentialFile = (usage: string, extra: Extra): FlagSpec<string> =>
   spec('string', '', '', usage, withoutKeyText, extra);

@@ -119,8 +119,9 @@ export interface Io {
    * exit code 130 or 143, unless a child process is still running.
    * @param scope `until-output` is for work that leaves nothing to clean up once it prints its result. No handler can run
    * while a direct write is blocked, so the signals then kill the process again, unless another caller needs them.
+   * `with-hangup` is for work that has to end in order: SIGHUP then aborts the signal too, unless it is ignored, as under `nohup`.
    */
-  interrupts(scope?: 'until-output'): AbortSignal;
+  interrupts(scope?: 'until-output' | 'with-hangup'): AbortSignal;
   /** Called before a command runs. Until then, stdout counts as the result of a short command. */
   useOutput?(use: OutputUse): Promise<void>;
   /** Runs a program that inherits stdout and stderr. It inherits stdin only if `options.stdin` says so. */

@@ -70,10 +70,16 @@ function onSignal(signal: Interrupt): void {
   interruption?.abort(signal);
 }
 
-function interrupts(scope?: 'until-output'): AbortSignal {
+/** A closed terminal can send SIGHUP twice, so a second one does not end the process. */
+function interruptOnHangup(): void {
+  if (!ignoresHangup()) process.on('SIGHUP', () => interruption?.abort('SIGHUP'));
+}
+
+function interrupts(scope?: 'until-output' | 'with-hangup'): AbortSignal {
+  if (scope === 'with-hangup') interruptOnHangup();
   interruption ??= childController();
   if (listening === undefined) process.on('SIGINT', onSignal).on('SIGTERM', onSignal);
-  if (listening !== 'always') listening = scope ?? 'always';
+  if (listening !== 'always') listening = scope === 'until-output' ? scope : 'always';
   outputs.listeners.blockingWrite = listening === 'always' ? undefined : stopListening;
   return interruption.signal;
 }
@@ -109,7 +115,7 @@ async function runChild(command: readonly string[], given: ChildOptions): Promis
     isFirstProcess() && interruption ? { ...given, terminate: relayed(interruption.signal, ended.signal) } : given;
   runningChildren += 1;
   isEditing = options.isEditor === true;
-  if (isEditing && !ignoresHangup()) process.on('SIGHUP', () => interruption?.abort('SIGHUP'));
+  if (isEditing) interruptOnHangup();
   try {
     // Our queued output comes before the output of the child.
     await outputs.queued?.catchUp();

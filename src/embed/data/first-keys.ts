@@ -8,6 +8,7 @@ import {
   messageOf,
   peek,
   quote,
+  rawTextBytes,
   statIfPermitted,
   utf8Encode,
 } from '../../base/index.ts';
@@ -21,7 +22,15 @@ import {
   untilAborted,
   withDatabase,
 } from '../../offline/snapshot/index.ts';
-import { childKey, isLockKey, readInput, requireUniqueKeys } from '../../operations/export-import/index.ts';
+import {
+  childKey,
+  isLockKey,
+  prefixesOf,
+  readInput,
+  renamedKey,
+  requireSelected,
+  requireUniqueKeys,
+} from '../../operations/export-import/index.ts';
 import { type ClusterOptions, StartError } from '../options.ts';
 import type { KeyAndValue } from './key-space.ts';
 
@@ -32,7 +41,9 @@ const LOCK_TIMEOUT_MS = 1000;
 /** A database file begins with 8 zero bytes (the number of its first page). A text file never does. */
 const PAGE_NUMBER_BYTES = 8;
 
-interface Reading extends Pick<ClusterOptions, 'flatten' | 'maxRequestBytes'> {
+export type Mapping = Pick<ClusterOptions, 'flatten' | 'fromPrefix' | 'toPrefix'>;
+
+interface Reading extends Mapping, Pick<ClusterOptions, 'maxRequestBytes'> {
   readonly signal?: AbortSignal | undefined;
   readonly identity?: KeyFile | undefined;
 }
@@ -49,6 +60,23 @@ export interface FirstKeys {
  * @throws StartError that names the file and what is wrong with it
  */
 export async function firstKeys(data: NonNullable<ClusterOptions['data']>, options: Reading = {}): Promise<FirstKeys> {
+  const found = await keysOf(data, options);
+  const { fromPrefix, toPrefix } = prefixesOf(options);
+  if (fromPrefix === '' && toPrefix === '') return found;
+  const prefixes = { fromPrefix: rawTextBytes(fromPrefix), toPrefix: rawTextBytes(toPrefix) };
+  try {
+    const entries = found.entries.flatMap(({ key, value }) => {
+      const renamed = renamedKey(key, prefixes);
+      return renamed ? { key: renamed, value } : [];
+    });
+    requireSelected(entries.length, prefixes);
+    return { ...found, entries };
+  } catch (cause) {
+    throw new StartError(`data: ${messageOf(cause)}`, { cause });
+  }
+}
+
+async function keysOf(data: NonNullable<ClusterOptions['data']>, options: Reading): Promise<FirstKeys> {
   if (data instanceof Uint8Array) return read(Readable.from([data]), undefined, options);
   if (typeof data === 'string') {
     const member = await findMember(nodeFiles, data).catch(() => undefined);

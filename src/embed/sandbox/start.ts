@@ -9,12 +9,13 @@ import { exposureWarnings, readText, writePrivateText } from '../../base/files/t
 import type { KeyFile } from '../../offline/snapshot/index.ts';
 import type { EtcdPki, PkiPaths } from '../../server/pki/index.ts';
 import { makeClusterDirectory } from '../cluster-storage.ts';
+import type { Mapping } from '../data/first-keys.ts';
 import { launch } from '../launch.ts';
 import { StartError } from '../options.ts';
 import { checkKeptMembers, isPrivate, markLoading, markPrivate } from './kept-members.ts';
 import { type ClientVariables, powerShellLines, shellLines, type TlsPaths, variablesOf } from './variables.ts';
 
-export interface SandboxOptions {
+export interface SandboxOptions extends Mapping {
   readonly size: number;
   /** The port of the first member; the next members use the following ports. 0 picks free ports. */
   readonly port: number;
@@ -68,7 +69,7 @@ export async function startSandbox(options: SandboxOptions, signal?: AbortSignal
     checkKeptMembers(files, directory, options);
     const { certificates, clientCertAuth = true } = options;
     const pki = options.tls && !certificates ? await pkiIn(files, join(directory, 'pki')) : undefined;
-    const seed = options.data === undefined ? undefined : await readData(options.data, options.identity, signal);
+    const seed = options.data === undefined ? undefined : await readData(options.data, options, signal);
     if (seed?.isFromDatabase) markPrivate(files, directory);
     const hasDefaultAuth = options.auth === undefined && needsAuth(files, directory, options);
     const password = options.auth || hasDefaultAuth ? passwordIn(files, join(directory, PASSWORD_FILE)) : undefined;
@@ -116,9 +117,9 @@ export async function startSandbox(options: SandboxOptions, signal?: AbortSignal
   }
 }
 
-async function readData(path: string, identity: KeyFile | undefined, signal: AbortSignal | undefined) {
+async function readData(path: string, options: SandboxOptions, signal: AbortSignal | undefined) {
   const { firstKeys } = await import('../data/first-keys.ts');
-  return firstKeys(path, { identity, signal });
+  return firstKeys(path, { ...options, signal });
 }
 
 /** Every account of this host can connect to the sandbox, although it may not read the snapshot that the keys are from. */

@@ -36,16 +36,15 @@ export interface ExportOptions {
  * refuses the file.
  * @throws OperationError `not-current`, `compacted`, `stale-answer`; ClientError
  */
-export async function exportKeys(dependencies: ExportDependencies, options: ExportOptions): Promise<void> {
-  try {
-    await writeKeys(dependencies, options);
-  } catch (cause) {
-    if (!isCompacted(cause)) throw cause;
-    throw new OperationError('compacted', 'the revision to export has been compacted', {
-      details: [hint`the output is incomplete; export again, without --rev or with a later revision`],
-      cause,
-    });
-  }
+export const exportKeys = (dependencies: ExportDependencies, options: ExportOptions): Promise<void> =>
+  writeKeys(dependencies, options).catch(explainCompaction);
+
+export function explainCompaction(cause: unknown): never {
+  if (!isCompacted(cause)) throw cause;
+  throw new OperationError('compacted', 'the revision to export has been compacted', {
+    details: [hint`the output is incomplete; export again, without --rev or with a later revision`],
+    cause,
+  });
 }
 
 async function writeKeys(

@@ -1,14 +1,4 @@
-import {
-  type Advice,
-  assert,
-  equalBytes,
-  hasPrefix,
-  hint,
-  latin1,
-  prefixRange,
-  quote,
-  singleKey,
-} from '../../base/index.ts';
+import { type Advice, assert, equalBytes, hint, latin1, prefixRange, quote, singleKey } from '../../base/index.ts';
 import { List } from '../../base/list.ts';
 import type { Spool } from '../../base/files/spool.ts';
 import { type Packing, SpooledList } from '../../base/files/spooled-list.ts';
@@ -22,6 +12,7 @@ import {
   type Outcome,
   preflight,
   type PreflightDependencies,
+  type RunControl,
   type WriteStore,
 } from '../guarded-writer/index.ts';
 import { surveyingOnce, takesReadingTxns } from '../cluster/index.ts';
@@ -38,6 +29,7 @@ import { changeOf } from '../object-guards/change.ts';
 import type { Entry } from './format.ts';
 import { guardLeases, type LeaseOptions } from './leases.ts';
 import { type Finding, preview } from './preview.ts';
+import { type Prefixes, renamedKey, requireSelected } from './prefixes.ts';
 import { planPruning } from './prune.ts';
 import { requireUniqueKeys } from './unique-keys.ts';
 
@@ -49,16 +41,14 @@ interface ImportDependencies extends Omit<PreflightDependencies, 'onWarning'>, A
   readonly onProgress: (step: 'comparing' | 'writing', done: number, total: number) => void;
 }
 
-export interface ImportOptions extends LeaseOptions, AdmitOptions {
+export interface ImportOptions extends LeaseOptions, AdmitOptions, Prefixes {
   /** How to run the command with prefixes that end with a slash. */
   readonly withSlashes?: Advice;
-  readonly fromPrefix: Uint8Array;
-  readonly toPrefix: Uint8Array;
   readonly ifExists: 'fail' | 'skip' | 'replace';
   /** If `ifExists` is `fail`, still accepts keys that exist with the same content. */
   readonly resume: boolean;
-  /** The keys below this prefix that the input lacks are deleted. */
-  readonly prune?: Uint8Array | undefined;
+  /** The keys below these prefixes that the input lacks are deleted. */
+  readonly prune: readonly Uint8Array[];
   /** The plan will not be applied, so making it must not raise an alarm. */
   readonly dryRun?: boolean;
 }
@@ -147,7 +137,7 @@ export async function planImport(
   const rankOf = admission.objects && writingOrder(dependencies, admission.objects);
   const puts = rankOf ? planned.sortedByInt64(({ key }) => rankOf(key) ?? 0n) : planned;
   const incompleteness = expired > 0 && options.expiredLeases === 'fail' ? expiredError(expired) : undefined;
-  const pruned = options.prune && (await planPruning(store, all, options.prune));
+  const pruned = options.prune.length > 0 ? await planPruning(store, all, options.prune) : undefined;
   // An import that cannot write all keys deletes nothing.
   const deletions = incompleteness ? pruned && [] : pruned;
   const changes = deletions ? followedBy(puts, deletions) : puts;
@@ -205,9 +195,7 @@ async function collect(input: AsyncIterable<readonly Entry[]>, spool: Spool, opt
   }
   const all = parsed.items();
   requireUniqueKeys(all);
-  if (all.length === 0 && options.fromPrefix.length > 0) {
-    throw new OperationError('invalid-prefix', `no key of the export begins with ${quote(options.fromPrefix)}`);
-  }
+  requireSelected(all.length, options);
   return { all, nested, renaming, isWholeRegistry: namespaces.size === 2, ...found };
 }
 
@@ -251,43 +239,33 @@ export async function checkImport(
   await preflight(dependencies, store, changes, { isDryRun });
 }
 
-/**
- * Writes the keys of a plan that `checkImport` has accepted, and stops at the first conflict.
- * @param signal stops the import between two transactions, so that the reported progress is exact
- */
+/** Writes the keys of a plan that `checkImport` has accepted, and stops at the first conflict. */
 export async function applyImport(
   { onProgress }: ImportDependencies,
   { store, admission, changes }: ImportPlan,
-  signal?: AbortSignal,
+  control: RunControl = {},
 ): Promise<Outcome & { readonly written: number }> {
   const writeChanges = await admission.confirm();
   let written = 0;
   const onWritten = (batch: readonly GuardedChange[]): void =>
     onProgress('writing', (written += batch.length), changes.length);
   onWritten([]);
-  return { ...(await writeChanges(store, changes, { signal, onWritten })), written };
+  return { ...(await writeChanges(store, changes, { ...control, onWritten })), written };
 }
 
 /** Yields the keys with the prefix to import, under their new names. */
-function* renamed(
-  entries: Iterable<Entry>,
-  { fromPrefix, toPrefix }: ImportOptions,
-  renaming: Renaming,
-): Generator<Entry, undefined> {
+function* renamed(entries: Iterable<Entry>, options: ImportOptions, renaming: Renaming): Generator<Entry, undefined> {
   for (const entry of entries) {
-    if (!hasPrefix(entry.key, fromPrefix)) continue;
-    const key = Buffer.concat([toPrefix, entry.key.subarray(fromPrefix.length)]);
-    if (key.length === 0) {
-      throw new OperationError(
-        'invalid-prefix',
-        `the key ${quote(entry.key)} would be empty without its prefix: nothing was imported`,
-        {
-          details: [hint`give --to-prefix=PREFIX`],
-        },
-      );
+    const key = renamedKey(entry.key, options);
+    if (key !== undefined) {
+      renaming.add(entry.key);
+      yield { ...entry, key };
+    } else if (options.prune.length > 0) {
+      const problem = `--from-prefix leaves out ${quote(entry.key)}, so the input is not all that --prune has to keep`;
+      throw new OperationError('invalid-prefix', `${problem}: nothing was changed`, {
+        details: [hint`import a file that has only the keys with that prefix`],
+      });
     }
-    renaming.add(entry.key);
-    yield { ...entry, key };
   }
 }
 

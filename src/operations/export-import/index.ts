@@ -1,5 +1,6 @@
 /** export-import/: exports and imports keys. */
 export { type DecodedLines, exportKeys, type ExportOptions } from './export.ts';
+export { exportMapping } from './export-mapping.ts';
 export { escapeUnsafe, isLockKey } from './format.ts';
 export {
   applyImport,
@@ -10,5 +11,6 @@ export {
 } from './import.ts';
 export { expiredLeases } from './leases.ts';
 export { childKey } from './mapping/keys.ts';
+export { prefixesOf, renamedKey, requireSelected } from './prefixes.ts';
 export { readInput } from './read-input.ts';
 export { requireUniqueKeys } from './unique-keys.ts';

@@ -6,9 +6,6 @@ const ROOTS = registryRoots.map((root) => utf8Encode(root));
 
 export const isInRegistry = (key: Uint8Array): boolean => ROOTS.some((root) => hasPrefix(key, root));
 
-export const overlapsRegistry = (prefix: Uint8Array): boolean =>
-  isInRegistry(prefix) || ROOTS.some((root) => hasPrefix(root, prefix));
-
 /**
  * Whether a value is an object that Kubernetes' API server has stored under this key. Only the API server writes the
  * binary and encrypted formats, but a manifest in JSON may be stored under any key.

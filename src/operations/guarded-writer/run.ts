@@ -17,6 +17,8 @@ import { requireNoneOverwritten, requireUnmodified } from './uncompared.ts';
 export interface Outcome {
   /** The revision of each write that was applied, in ascending order. Empty if the cluster was restored meanwhile. */
   readonly revisions: readonly bigint[];
+  /** A revision from before the first write. Undefined if the cluster was restored meanwhile. */
+  readonly before: bigint | undefined;
   /** Whether a write counts as applied only because the history shows it. Another client may have made that change. */
   readonly hasLostAnswer: boolean;
   /** Why the run ended early. The `uncertain` changes may have been applied already, or may be applied later. */
@@ -36,9 +38,14 @@ interface Applied {
   readonly deletion?: DeleteRangeResponse | undefined;
 }
 
-interface RunOptions<Change extends GuardedChange> {
+export interface RunControl {
   /** Ends the run between two transactions, so that the revision of each transaction is known. */
-  readonly signal?: AbortSignal | undefined;
+  readonly signal?: AbortSignal;
+  /** Is called once, before the first write that has only a part of the changes, with a revision from before that write. */
+  readonly onSeveral?: (before: bigint) => void;
+}
+
+interface RunOptions<Change extends GuardedChange> extends RunControl {
   /** The bytes that are left under the quota. If this is set, a few thousand changes are first tried as one transaction. */
   readonly roomBytes?: number;
   /** The number of changes in a transaction. It defaults to etcd's default limit. */
@@ -73,7 +80,12 @@ export async function writeChanges<Change extends GuardedChange>(
     .catch((error: unknown) => ({ error, uncertain: run.uncertain }));
   const isRestored = stop?.error instanceof OperationError && stop.error.reason === 'history-changed';
   const revisions = isRestored ? [] : run.revisions.toSorted((a, b) => Number(a - b));
-  return { revisions, hasLostAnswer: run.hasLostAnswer, ...(stop && { stop }) };
+  return {
+    revisions,
+    before: isRestored ? undefined : store.revision,
+    hasLostAnswer: run.hasLostAnswer,
+    ...(stop && { stop }),
+  };
 }
 
 class Run<Change extends GuardedChange> {
@@ -83,6 +95,7 @@ class Run<Change extends GuardedChange> {
   /** Its revision is the latest revision that the run knows of. */
   store: WriteStore;
   readonly #options: RunOptions<Change>;
+  #hasAnnounced = false;
   readonly #prepared = new WeakMap<readonly Change[], Init<TxnRequest>>();
   /** The leases for the next transaction, by their TTL. */
   readonly #leases = new Map<bigint, bigint>();
@@ -98,6 +111,7 @@ class Run<Change extends GuardedChange> {
       let batch: readonly Change[] = [];
       const step = async (next: readonly Change[], send: (leased: readonly Change[]) => Promise<void>) => {
         this.#options.signal?.throwIfAborted();
+        if (next.length < pending.length) this.#announce();
         batch = next;
         await send(this.#prepared.has(next) ? next : await this.#withLeases(next));
         done += next.length;
@@ -117,6 +131,11 @@ class Run<Change extends GuardedChange> {
         pending = await recover({ error, batch, unwritten: pending.slice(done) }, this);
       }
     }
+  }
+
+  #announce(): void {
+    if (!this.#hasAnnounced) this.#options.onSeveral?.(this.store.revision);
+    this.#hasAnnounced = true;
   }
 
   #limitsFor(changes: List<Change>): Partial<typeof SINGLE_TXN> {
@@ -157,6 +176,7 @@ class Run<Change extends GuardedChange> {
       if (!isNoSpace(error) || isAlwaysCompared || this.uncertain.length > 0 || totalCost(batch) > 0) throw error;
       // A full etcd 3.3 refuses every transaction, but accepts a plain deletion. No other client can put a key meanwhile.
       const requests = spanOf(batch) ? [batch] : batch.map((change) => [change]);
+      if (requests.length > 1) this.#announce();
       await forEachParallel(requests, isUnordered ? DELETIONS_IN_FLIGHT : 1, (each) => this.#sendUncompared(each));
     }
   }

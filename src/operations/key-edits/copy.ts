@@ -12,6 +12,7 @@ import {
   preflight,
   type PreflightDependencies,
   readKeys,
+  type RunControl,
   Tally,
   type WriteStore,
 } from '../guarded-writer/index.ts';
@@ -94,9 +95,7 @@ function existsError({ existing: { count, first } }: CopyPlan): OperationError {
   });
 }
 
-interface ApplyOptions {
-  /** Ends the run between two transactions. */
-  readonly signal?: AbortSignal | undefined;
+interface ApplyOptions extends RunControl {
   readonly onProgress?: (writtenKeys: number) => void;
 }
 
@@ -106,7 +105,7 @@ interface ApplyOptions {
  */
 export async function applyCopy(
   { plan, store, admission, roomBytes }: CheckedCopy,
-  { signal, onProgress }: ApplyOptions = {},
+  { onProgress, ...control }: ApplyOptions = {},
 ): Promise<CopyResult> {
   const { options } = plan;
   const counts = { added: 0, replaced: 0 };
@@ -131,7 +130,7 @@ export async function applyCopy(
       return [];
     });
   };
-  const run = { signal, roomBytes, maxItems: keysPerTxn(plan), isAlwaysCompared: true, onWritten };
+  const run = { ...control, roomBytes, maxItems: keysPerTxn(plan), isAlwaysCompared: true, onWritten };
   const writeChanges = await admission.confirm();
   const outcome = await writeChanges(store, plan.copies, { ...run, recover: retrying(renew, contended) });
   const result = { ...outcome, ...counts, contended, remaining: 0 };

@@ -3,7 +3,7 @@ import type { KeyRange } from '../../base/index.ts';
 import { List } from '../../base/list.ts';
 import type { DeleteRangeResponse, KeyValue } from '../../protocol/wire/index.ts';
 import type { ReadDependencies } from '../keys/index.ts';
-import { type GuardedChange, openStore, type Outcome, spanOf } from '../guarded-writer/index.ts';
+import { type GuardedChange, openStore, type Outcome, type RunControl, spanOf } from '../guarded-writer/index.ts';
 import { exempt, exemptWriter } from '../many-keys/index.ts';
 
 const writeChanges = exemptWriter(exempt('del deletes what its user has selected, as in Go'));
@@ -45,13 +45,14 @@ async function spansOf({ range, revision, keys, prevKv }: SavedRange): Promise<G
 export async function deleteSaved(
   deps: ReadDependencies,
   saved: SavedRange,
+  start: () => RunControl = () => ({}),
 ): Promise<Outcome & { readonly response: DeleteRangeResponse }> {
   const spans = List.of(await spansOf(saved));
   const store = await openStore(deps, saved.range.key);
   const steps: { batch: readonly GuardedChange[]; revision: bigint; deletion?: DeleteRangeResponse | undefined }[] = [];
   const { header } = await store.client.kv.range({ key: saved.range.key, count_only: true }, store.bounds());
   const outcome = await writeChanges(store, spans, {
-    signal: deps.signal,
+    ...start(),
     maxItems: SPANS_PER_TXN,
     onWritten: (batch, applied) => void steps.push({ batch, ...applied }),
   });

@@ -9,6 +9,7 @@ import {
   preflight,
   type PreflightDependencies,
   readKeys,
+  type RunControl,
   Tally,
 } from '../guarded-writer/index.ts';
 import { exempt, exemptWriter } from '../many-keys/index.ts';
@@ -26,8 +27,8 @@ export const deletionPacking: Packing<Deletion> = {
 interface DeleteOptions {
   /** The revision at which the keys were read. */
   readonly revision: bigint;
-  /** Called when the checks have passed. Its signal ends the run between two transactions. */
-  readonly start: () => AbortSignal;
+  /** Called when the checks have passed. */
+  readonly start: () => RunControl;
   readonly onDeleted: (batch: readonly Deletion[]) => void;
 }
 
@@ -42,7 +43,7 @@ export async function deleteUnchanged(
 ): Promise<Outcome & { readonly contended: Tally }> {
   const contended = new Tally();
   const [first] = deletions;
-  if (first === undefined) return { revisions: [], hasLostAnswer: false, contended };
+  if (first === undefined) return { revisions: [], before: revision, hasLostAnswer: false, contended };
   const store = await openStore(dependencies, first.key, revision);
   const { roomBytes } = await preflight(dependencies, store, deletions);
   const renew = async (current: Connection, batch: readonly Deletion[]): Promise<Deletion[]> => {
@@ -52,7 +53,7 @@ export async function deleteUnchanged(
     return batch.filter((deletion, at) => isUnmodified(deletion, found[at]));
   };
   const run = {
-    signal: start(),
+    ...start(),
     roomBytes,
     isUnordered: true,
     onWritten: onDeleted,

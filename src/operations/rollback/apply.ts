@@ -10,6 +10,7 @@ import {
   type Outcome,
   readKeys,
   type Recover,
+  type RunControl,
   type WriteStore,
 } from '../guarded-writer/index.ts';
 import { protectVolumes } from '../object-guards/index.ts';
@@ -32,9 +33,7 @@ export interface RollbackResult extends Outcome {
   readonly concurrent: readonly Uint8Array[];
 }
 
-interface ApplyOptions {
-  /** Ends the run between two transactions, so that the revision of each is known. */
-  readonly signal?: AbortSignal | undefined;
+interface ApplyOptions extends RunControl {
   readonly onProgress?: ((writtenKeys: number) => void) | undefined;
   /** The bytes that are left under the quota. */
   readonly roomBytes?: number;
@@ -49,7 +48,7 @@ const MAX_VANISHED_CONFLICTS = 20;
 /** Writes a plan. A failure is part of the result, because what was written before it has to be reported. */
 export async function applyRollback(
   plan: RollbackPlan,
-  { signal, roomBytes = Infinity, onProgress }: ApplyOptions = {},
+  { roomBytes = Infinity, onProgress, ...control }: ApplyOptions = {},
 ): Promise<RollbackResult> {
   const written = new SpooledList(changePacking, plan.spool);
   // The abort signal must not cancel a request, because the revision of each transaction has to be known.
@@ -62,7 +61,7 @@ export async function applyRollback(
     onProgress?.(written.length);
   };
   const obstacles = new Obstacles(plan);
-  const run = { signal, roomBytes, onWritten, recover: obstacles.pass };
+  const run = { ...control, roomBytes, onWritten, recover: obstacles.pass };
   const writeChanges = await plan.admission.confirm();
   const outcome = await writeChanges({ ...plan.store, bounds }, plan.changes, run);
   const { skipped, permanent } = obstacles;

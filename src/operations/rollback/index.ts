@@ -7,6 +7,6 @@ export { applyRollback, type RollbackResult } from './apply.ts';
 export { changeKind, inKeyOrder } from './changes.ts';
 export { planRollback, type RollbackOptions, type RollbackPlan } from './plan.ts';
 export { formatRevisions, joinRevisions, parseRevisions, type Revisions, revisionsOf, spanOf } from './revisions.ts';
-export { commonScope, undoScopes } from './undo-scopes.ts';
+export { commonScope, narrowScopes, undoScopes } from './undo-scopes.ts';
 export type { Past, RollbackTarget } from './targets.ts';
 export { type DeletedObject, type Deletions, TerminatingError } from '../object-guards/index.ts';

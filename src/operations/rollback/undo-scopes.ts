@@ -1,5 +1,5 @@
 /** Chooses the keys that a suggested undo names. A rollback reads one range, and the user needs a permission for all of it. */
-import { hasPrefix, prefixRange } from '../../base/index.ts';
+import { hasPrefix, latin1, prefixRange } from '../../base/index.ts';
 import { failedWith } from '../../client/index.ts';
 import type { Connection } from '../guarded-writer/index.ts';
 
@@ -21,6 +21,26 @@ export function commonScope(keys: Iterable<Uint8Array>): Scope {
   }
   while (length > 0 && isInsideCharacter(first[length])) length--;
   return { key: first.subarray(0, length), isPrefix: second !== undefined };
+}
+
+const MAX_TOP_FOLDERS = 4;
+
+/**
+ * Returns a scope for the keys of each top folder, or one scope if there are many folders. Between `/app/` and `/shop/`,
+ * a common scope would include Kubernetes' `/registry/`.
+ */
+export function narrowScopes(keys: Iterable<Uint8Array>): Scope[] {
+  const scopes = new Map<string, Scope>();
+  let last: Scope | undefined;
+  for (const key of keys) {
+    if (last?.isPrefix && hasPrefix(key, last.key)) continue;
+    const folder = /^\/?[^/]*/.exec(latin1(key))?.[0] ?? '';
+    const known = scopes.get(folder);
+    last = commonScope(known ? [known.key, key] : [key]);
+    scopes.set(folder, last);
+    if (scopes.size > MAX_TOP_FOLDERS) return [commonScope(keys)];
+  }
+  return [...scopes.values()];
 }
 
 /** The read is in the branch that does not run, so etcd only checks the permission. */

@@ -1,7 +1,7 @@
 import type { PrintedFlags } from '../../../base/index.ts';
 import type { Selection } from '../../../operations/objects/index.ts';
 import { badArgs } from '../../errors/errors.ts';
-import { bool, type FlagValues, string, stringSlice } from '../../flags/index.ts';
+import { bool, type FlagValues, singleString, string, stringSlice } from '../../flags/index.ts';
 
 /** The flags of all commands that print values. */
 export const valueFlags = {
@@ -13,7 +13,7 @@ export const valueFlags = {
 
 /** The flags that narrow a command to some of Kubernetes' objects. */
 export const selectionFlags = {
-  namespace: string('', 'only the Kubernetes objects of this namespace', { empty: 'invalid' }),
+  namespace: singleString('only the Kubernetes objects of this namespace', { empty: 'invalid' }),
   kind: stringSlice([], 'only Kubernetes objects of these kinds, written as in kubectl get', {
     completes: 'kinds',
     empty: 'refused',
@@ -23,7 +23,7 @@ export const selectionFlags = {
 
 /** `selectionFlags` for the commands that otherwise need a key. */
 export const selectionFlagsForKey = {
-  namespace: string('', 'only the Kubernetes objects of this namespace; the key is then optional', {
+  namespace: singleString('only the Kubernetes objects of this namespace; the key is then optional', {
     empty: 'invalid',
   }),
   kind: stringSlice([], 'only Kubernetes objects of these kinds, written as in kubectl get; the key is then optional', {

@@ -16,8 +16,9 @@ import type { GuardFlags } from '../../command-parts/guard-flags.ts';
 import { readEncryptionConfig } from '../../command-parts/values/encryption-config.ts';
 import { readWithProgress } from '../../command-parts/key-reading.ts';
 import { keyCount, stopError } from '../../command-parts/outcome.ts';
-import { showUndoOfKeys } from '../../command-parts/undo-hint.ts';
+import { showUndoOfKeys, wordsFor } from '../../command-parts/undo-hint.ts';
 import { userOf } from '../../command-parts/user.ts';
+import { WayBack } from '../../command-parts/way-back.ts';
 import { writingAccess } from '../../command-parts/writing-access.ts';
 import { commandError } from '../../errors/errors.ts';
 import { progressBar } from '../../io/progress.ts';
@@ -36,7 +37,7 @@ export function run(context: Context, options: CopyOptions & GuardFlags): Promis
 async function copyWith(context: Context, spool: Spool, typed: CopyOptions & GuardFlags): Promise<void> {
   const newKey = targetInFolder(typed);
   const options = { ...typed, target: newKey ?? typed.target };
-  const { io, print, settings } = context;
+  const { print, settings } = context;
   const { isMove, isPrefix, source, target } = options;
   const plan = await readWithProgress(context, (dependencies) => planCopy(dependencies, spool, options));
   const warn = (message: Message): void => context.report(message);
@@ -56,19 +57,20 @@ async function copyWith(context: Context, spool: Spool, typed: CopyOptions & Gua
     return requireComplete(plan, { ...expected, remaining: isMove ? plan.existing.count + plan.locks.count : 0 });
   }
   await checked.admission.confirm();
-  // Until here, a signal may end the process at once, because nothing has been written.
-  const signal = io.interrupts();
+  // The sources come first, so that they are back before their copies are deleted.
+  const keys = isMove ? [source, target] : [target];
+  const wayBack = new WayBack(context, () => keys.map((key) => wordsFor(key, isPrefix)));
+  const control = wayBack.begin();
   const bar = progressBar(context, isMove ? 'moving' : 'copying');
-  const result = await applyCopy(checked, { signal, onProgress: (done) => bar.update(done, plan.copies.length) });
+  const result = await applyCopy(checked, { ...control, onProgress: (done) => bar.update(done, plan.copies.length) });
   bar.clear();
   const { revisions, stop } = result;
   if (stop === undefined) print.report(copyReport(countsOf(plan, result), { isMove, newKey, revisions }));
-  // The sources come first, so that they are back before their copies are deleted.
-  await showUndoOfKeys(context, checked.store, revisions, { keys: isMove ? [source, target] : [target], isPrefix });
+  if (!wayBack.showIfUncertain(result)) await showUndoOfKeys(context, checked.store, revisions, { keys, isPrefix });
   if (stop === undefined) return requireComplete(plan, result);
   const written = result.added + result.replaced;
   const progress = `${isMove ? 'mv' : 'cp'} stopped after ${written} of ${keyCount(plan.copies.length)}`;
-  throw stopError(stop, { progress, hints: [hint`to continue: ${continuation(options)}`], signal });
+  throw stopError(stop, { progress, hints: [hint`to continue: ${continuation(options)}`], signal: control.signal });
 }
 
 const countsOf = (plan: CopyPlan, { added, replaced }: Pick<CopyResult, 'added' | 'replaced'>): CopyCounts => ({

@@ -10,7 +10,8 @@ import type { KeyValue, ResponseHeader } from '../../../protocol/wire/index.ts';
 import { hintAtGlobSyntax } from '../../command-parts/glob.ts';
 import { readDependencies } from '../../command-parts/key-reading.ts';
 import { keyCount, stopError } from '../../command-parts/outcome.ts';
-import { showUndo, wordsFor } from '../../command-parts/undo-hint.ts';
+import { rangesOf, showUndo, wordsFor } from '../../command-parts/undo-hint.ts';
+import { WayBack } from '../../command-parts/way-back.ts';
 import { commandError } from '../../errors/errors.ts';
 import { confirm } from '../../io/confirm.ts';
 import { spoolOptions } from '../../io/spooled-output.ts';
@@ -59,12 +60,15 @@ async function deleteWith(context: Context, spool: Spool, pattern: string, optio
     previous.push(...batch.flatMap(({ key }) => pairs.get(rawText(key)) ?? []));
   };
   const writing = { ...reading, inspector: createInspector(settings.client) };
-  const run = { revision: header?.revision ?? 0n, start: () => io.interrupts(), onDeleted };
-  const { revisions, contended, stop } = await deleteUnchanged(writing, matched.items(), run);
+  const wayBack = new WayBack(context, () => rangesOf(matched.items()));
+  const run = { revision: header?.revision ?? 0n, start: () => wayBack.begin(), onDeleted };
+  const outcome = await deleteUnchanged(writing, matched.items(), run);
+  const { revisions, contended, stop } = outcome;
   previous.sort((a, b) => compareBytes(a.key, b.key));
   const revision = revisions.at(-1) ?? run.revision;
   print.del({ header: header && { ...header, revision }, deleted: BigInt(deleted), prev_kvs: previous });
-  showUndo(context, revisions, wordsFor(glob.prefix, glob.range.range_end.length > 0));
+  if (!wayBack.showIfUncertain(outcome))
+    showUndo(context, revisions, wordsFor(glob.prefix, glob.range.range_end.length > 0));
   const again = etcdctl`del ${pattern} --glob`;
   if (stop !== undefined) {
     const progress = `del stopped after ${deleted} of ${keyCount(matched.length)}`;

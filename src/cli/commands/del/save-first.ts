@@ -7,6 +7,7 @@ import { readDependencies } from '../../command-parts/key-reading.ts';
 import type { SaveFirst } from '../../command-parts/min-free.ts';
 import { keyCount, stopError } from '../../command-parts/outcome.ts';
 import { type RangeWords, showSavedState, showUndo } from '../../command-parts/undo-hint.ts';
+import { WayBack } from '../../command-parts/way-back.ts';
 import { commandError } from '../../errors/errors.ts';
 import type { Context } from '../../program/context.ts';
 import { withSavedFirst } from '../snapshot/save-first.ts';
@@ -25,14 +26,16 @@ export async function deleteAfterSave(
   const { prev_kv: prevKv, ...range } = request;
   const signal = context.io.interrupts();
   const deps = { ...readDependencies(context), signal };
-  const { response, revisions, stop } = await withSavedFirst(context, saved, signal, (database, revision) =>
-    deleteSaved(deps, { range, revision, prevKv, keys: savedKeys(deps, database, range) }),
+  const wayBack = new WayBack(context, () => [words]);
+  const outcome = await withSavedFirst(context, saved, signal, (database, revision) =>
+    deleteSaved(deps, { range, revision, prevKv, keys: savedKeys(deps, database, range) }, () => wayBack.begin()),
   );
+  const { response, revisions, stop } = outcome;
   const { deleted } = response;
   if (stop === undefined || deleted > 0n) context.print.del(response);
   if (revisions.length > 1)
     context.report(`the range was deleted in steps, at the revisions ${formatRevisions(revisionsOf(revisions))}`);
-  showUndo(context, revisions, words);
+  if (!wayBack.showIfUncertain(outcome)) showUndo(context, revisions, words);
   if (deleted > 0n) showSavedState(context, saved.saveFirst, words);
   if (stop === undefined) return deleted;
   const progress = `del stopped after ${keyCount(deleted)}`;

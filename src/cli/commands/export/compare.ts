@@ -9,7 +9,8 @@ import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { readDependencies } from '../../command-parts/key-reading.ts';
 import { configOf } from '../../command-parts/other-connection.ts';
 import { ContextStore } from '../../connection/contexts/index.ts';
-import { commandError } from '../../errors/errors.ts';
+import { CliError, commandError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
 import type { Context } from '../../program/context.ts';
 import { withContextNote } from '../../program/guard.ts';
 import { diffReport } from '../snapshot/diff.ts';
@@ -44,7 +45,7 @@ async function* changesOf({ differences }: Comparison): AsyncGenerator<KeyChange
     yield { before: ours && asLiveKey(ours), after: theirs && asLiveKey(theirs) };
 }
 
-/** @throws {CliError} exit code 1 if a key differs */
+/** @throws {CliError} exit code 8 if a key differs */
 export async function compareWith(context: Context, other: OtherCluster, prefix: Uint8Array): Promise<void> {
   const { print, settings } = context;
   const ours = readDependencies(context);
@@ -55,7 +56,7 @@ export async function compareWith(context: Context, other: OtherCluster, prefix:
   );
   const [here, there] = comparison.revisions;
   const revisions = `revision ${here} here, and ${there} in the other cluster`;
-  if (differing > 0) throw commandError(`keys that differ: ${differing} (${revisions})`);
+  if (differing > 0) throw new CliError(ExitCode.ConditionFalse, `keys that differ: ${differing} (${revisions})`);
   if (comparison.count === 0n && prefix.length > 0)
     throw commandError(`nothing was compared, because neither cluster has a key with the prefix ${quote(prefix)}`);
   print.line(`both clusters have the same keys and values: ${comparison.count} (${revisions})`);

@@ -1,9 +1,10 @@
-import { exportKeys, type ExportOptions } from '../../../operations/export-import/index.ts';
+import { counted } from '../../../base/plural.ts';
+import { exportKeys, exportMapping, type ExportOptions } from '../../../operations/export-import/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { endpointList } from '../../connection/index.ts';
 import { badArgs, badFeature, validValues } from '../../errors/errors.ts';
-import { bool, flagName, type FlagValues, int64, string } from '../../flags/index.ts';
+import { bool, flagName, type FlagValues, int64, singleString } from '../../flags/index.ts';
 import { spoolOptions, withSpooledOutput } from '../../io/spooled-output.ts';
 import { hintAtExportArgument } from '../../command-parts/argument-hints.ts';
 import { prefixArgument, prefixFlag } from '../../command-parts/arguments.ts';
@@ -16,7 +17,7 @@ import { decodedLines } from './decoded.ts';
 type Options = ExportOptions & { readonly values: ValueOptions; readonly other: OtherCluster | undefined };
 
 const compareFlags = {
-  compareContext: string('', "instead of exporting, list the keys that differ in this context's cluster", {
+  compareContext: singleString("instead of exporting, list the keys that differ in this context's cluster", {
     empty: 'refused',
   }),
   compareEndpoints: endpointList(
@@ -39,10 +40,11 @@ async function run(context: Context, { values, other, ...options }: Options): Pr
   if (other !== undefined) return compareWith(context, other, options.prefix);
   const { io, settings } = context;
   const { format } = settings;
+  if (format === 'yaml' && values.form !== 'decoded') return exportYaml(context, options);
   if (format !== 'simple' && format !== 'json') {
     throw badFeature(
       `${format} not supported as output format`,
-      validValues(['json', 'simple'], 'formats of this output'),
+      validValues(['json', 'simple', ...(values.form === 'decoded' ? [] : ['yaml'])], 'formats of this output'),
     );
   }
   const lines = values.form === 'decoded' ? await decodedLines(values) : undefined;
@@ -55,6 +57,14 @@ async function run(context: Context, { values, other, ...options }: Options): Pr
   await hintAtExportArgument(context, options.prefix);
 }
 
+async function exportYaml(context: Context, options: ExportOptions): Promise<void> {
+  const { yamlEntry } = await import('../../printers/decoded/yaml-text.ts');
+  const { text, leased } = await exportMapping(readDependencies(context), options, yamlEntry);
+  context.io.stdout.write(text);
+  if (leased > 0) context.report(`left out: ${counted(leased, 'key')} with a lease`);
+  await hintAtExportArgument(context, options.prefix);
+}
+
 export const command = defineCommand({
   usage: '[options] [prefix]',
   completions: 'keys',
@@ -63,10 +73,12 @@ export const command = defineCommand({
   mutatesCluster: false,
   long: `Write all keys, or the keys below a prefix, to stdout as JSON Lines, at a single revision. etcdctl import reads this format.
 Keys with a lease include the lease's time to live. A file written with --decode cannot be imported.
+With -w yaml, it writes a map of keys to values for keeping in git, and leaves out the keys with a lease.
 A comparison marks keys that only the other cluster has with +, keys that it lacks with -, and other values with ~. It exits
-with 0 only if it has read two different clusters, and their keys and values are the same.`,
+with 0 only if it has read two different clusters, and their keys and values are the same. Differences give 8.`,
   examples: [
     'etcdctl export /app/ >keys.jsonl',
+    'etcdctl export /shop/ -w yaml >shop.yaml',
     'etcdctl export /registry/configmaps/ --decode --rev=1200',
     'etcdctl export /app/ --compare-context=staging',
   ],

@@ -125,10 +125,7 @@ export function explainStop(
 
 function uncertainLines(batch: readonly GuardedChange[]): string[] {
   if (batch.length === 0) return [];
-  return [
-    'one more transaction may have been applied, and no undo command reverts it. Its keys:',
-    ...batch.map(({ key }) => `  ${printable(key)}`),
-  ];
+  return ['one more transaction may have been applied. Its keys:', ...batch.map(({ key }) => `  ${printable(key)}`)];
 }
 
 function stopHints(options: Options, error: unknown): Detail[] {

@@ -14,7 +14,7 @@ export function rollbackCommand(options: Options, changes: Partial<Options> = {}
     ...options,
     ...changes,
   };
-  const { prefix, fromKey, skipHashCheck, includeLocks, skipConflicts, dryRun } = switches;
+  const { prefix, fromKey, skipHashCheck, includeLocks, skipConflicts, dryRun, diff } = switches;
   const rest = {
     from: from === switches.saveFirst ? undefined : from || undefined,
     skipHashCheck,
@@ -27,6 +27,7 @@ export function rollbackCommand(options: Options, changes: Partial<Options> = {}
     ...printedGuardFlags(switches),
     maxRequestBytes: maxRequestBytes || undefined,
     dryRun,
+    diff,
   };
   return undoRev.length > 0
     ? etcdctl`rollback --undo-rev ${formatRevisions(undoRev)} ${{ prefix, fromKey }} ${args} ${{ ...rest }}`
@@ -41,6 +42,7 @@ export function undoCommand(options: Options, result: RollbackResult): ShellComm
     from: '',
     saveFirst: '',
     freeSpace: false,
+    diff: false,
     skipHashCheck: false,
     expiredLeases: 'fail',
     skipConflicts: false,

@@ -3,9 +3,10 @@ import { joinRevisions, parseRevisions, type Revisions, spanOf } from '../../../
 import type { Arguments } from '../../program/command.ts';
 import { checkSaveFirst, minFreeFlag } from '../../command-parts/min-free.ts';
 import { badArgs } from '../../errors/errors.ts';
-import { bool, type FlagSpec, type FlagValues, int64, string } from '../../flags/index.ts';
+import { bool, type FlagSpec, type FlagValues, int64, singleString, string } from '../../flags/index.ts';
 import { type TypedRange, typedRange } from '../../command-parts/ranges.ts';
 import { guardFlags } from '../../command-parts/guard-flags.ts';
+import { diffFlag } from '../../command-parts/planned-changes.ts';
 import { identityFlag } from '../../command-parts/lock-flags.ts';
 
 const undoRev: FlagSpec<Revisions> = {
@@ -22,7 +23,7 @@ export const flags = {
   fromKey: bool(false, 'roll back all keys greater than or equal to the key, in byte order'),
   toRev: int64(0n, 'restore the keys as they were at this revision (with --from, a revision of the snapshot)'),
   undoRev,
-  from: string('', "make the keys equal to those in this snapshot; with --undo-rev, use the snapshot's history", {
+  from: singleString("make the keys equal to those in this snapshot; with --undo-rev, use the snapshot's history", {
     empty: 'refused',
     emptyError: '--from needs a filename',
   }),
@@ -41,6 +42,7 @@ export const flags = {
     'if the database is too full, defragment it; with --save-first, also compact the saved history if necessary',
   ),
   dryRun: bool(false, 'print the plan and change nothing'),
+  ...diffFlag,
   expiredLeases: string(
     'fail',
     'what to do with keys whose lease is gone: fail (skip them, exit code 1), skip, or permanent (write without a lease)',

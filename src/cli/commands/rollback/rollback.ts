@@ -21,7 +21,8 @@ import {
   type RollbackResult,
 } from '../../../operations/rollback/index.ts';
 import { NoSpaceError, preflight, type Space } from '../../../operations/guarded-writer/index.ts';
-import { showSavedState } from '../../command-parts/undo-hint.ts';
+import { rangesOf, showSavedState } from '../../command-parts/undo-hint.ts';
+import { WayBack } from '../../command-parts/way-back.ts';
 import { userOf } from '../../command-parts/user.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { defineCommand } from '../../program/command.ts';
@@ -33,7 +34,7 @@ import { checkPrefix, explainRefusal, explainStop, requireComplete } from './adv
 import { rollbackCommand, undoCommand, writtenRange } from './commands.ts';
 import type { Saved } from './free-space.ts';
 import { deletionLines } from './deleted-objects.ts';
-import { MAX_LISTED_CHANGES, requireConfirmable } from '../../command-parts/planned-changes.ts';
+import { checkDiffFormat, listValues, requireConfirmable } from '../../command-parts/planned-changes.ts';
 import { printLines } from '../../command-parts/print-lines.ts';
 import { spoolOptions } from '../../io/spooled-output.ts';
 import { withPast } from '../../command-parts/past-reading.ts';
@@ -100,8 +101,9 @@ async function prepare(
     preflight({ ...deps, onWarning }, plan.store, plan.changes, {
       isDryRun: options.dryRun,
     }).catch((error: unknown) => remediable(error, options));
+  const limit = await listValues(context, options, plan.store, listed.changes);
   if (options.dryRun || plan.changes.length === 0) {
-    printLines(print, planLines(listed, settings.hex, options.dryRun ? Infinity : MAX_LISTED_CHANGES));
+    printLines(print, planLines(listed, settings.hex, limit));
     print.line(`nothing was changed${options.dryRun ? ' (--dry-run)' : ''}`);
     print.report(rollbackReport({ ...listed, transactions: 0, revision: plan.store.revision, undo: '' }));
     // A user who may only read can still preview a rollback.
@@ -114,7 +116,7 @@ async function prepare(
     requireComplete(options, plan);
     return undefined;
   }
-  const lines = [...planLines(listed, settings.hex, MAX_LISTED_CHANGES)].join('\n');
+  const lines = [...planLines(listed, settings.hex, limit)].join('\n');
   requireConfirmable(context, lines);
   const space = await check();
   const isFull = space instanceof NoSpaceError;
@@ -169,34 +171,33 @@ async function makePlan(context: Context, options: Options, { spool, signal, sav
   return withSnapshotPast(context, options, signal, plan);
 }
 
-function apply(context: Context, plan: RollbackPlan, roomBytes: number, signal: AbortSignal): Promise<RollbackResult> {
+function apply(context: Context, plan: RollbackPlan, roomBytes: number, wayBack: WayBack): Promise<RollbackResult> {
   return withLongWork(context, 'rolling back', (progress) => {
     const bar = progress.bar('rollback');
-    const total = plan.changes.length;
-    let isFirst = true;
-    const onProgress = (written: number): void => {
-      if (isFirst) progress.clear();
-      // Print the starting revision after the first transaction, because the process may be killed before it prints the
-      // undo command at the end.
-      if (isFirst && written < total)
-        context.report(
-          `this takes several transactions after revision ${plan.store.revision}; if the command is killed, run it again`,
-        );
-      isFirst = false;
-      bar.update(written, total);
+    const onProgress = (written: number): void => bar.update(written, plan.changes.length);
+    const { signal, onSeveral } = wayBack.begin();
+    const announce = (before: bigint): void => {
+      progress.clear();
+      onSeveral(before);
     };
-    return applyRollback(plan, { signal, roomBytes, onProgress });
+    return applyRollback(plan, { signal, onSeveral: announce, roomBytes, onProgress });
   });
 }
 
-function conclude(context: Context, options: Options, plan: RollbackPlan, result: RollbackResult): void {
+function conclude(
+  context: Context,
+  options: Options,
+  plan: RollbackPlan,
+  result: RollbackResult,
+  isUncertain: boolean,
+): void {
   const { print, settings } = context;
   const { revisions, written, stop } = result;
   const skipped = [...plan.skipped, ...result.skipped];
   const permanent = [...plan.permanent, ...result.permanent];
   const revision = revisions.at(-1) ?? plan.store.revision;
   const transactions = revisions.length;
-  const undo = transactions > 0 ? context.adviser.text(undoCommand(options, result)) : '';
+  const undo = transactions > 0 && !isUncertain ? context.adviser.text(undoCommand(options, result)) : '';
   for (const line of exceptionLines(result, settings.hex)) print.line(line);
   for (const key of result.concurrent)
     context.report(warning`another client modified ${printable(key)} during the rollback; the key keeps that change`);
@@ -204,7 +205,7 @@ function conclude(context: Context, options: Options, plan: RollbackPlan, result
     const count = transactions === 1 ? 'one transaction' : `${transactions} transactions`;
     print.line(undo ? `rolled back in ${count}, now at revision ${revision}\nto undo: ${undo}` : 'nothing was changed');
   } else if (undo) context.report(`to undo: ${undo}`);
-  if (undo && options.saveFirst !== '') {
+  if (transactions > 0 && options.saveFirst !== '') {
     const range = writtenRange(options, result);
     showSavedState(
       context,
@@ -219,6 +220,7 @@ function conclude(context: Context, options: Options, plan: RollbackPlan, result
 
 async function run(context: Context, options: Options): Promise<void> {
   const { saveFirst, dryRun, from } = options;
+  checkDiffFormat(context, options);
   const signal = context.io.interrupts();
   using spool = new Spool(spoolOptions(context.io));
   if (saveFirst === '' || (dryRun && !isPresent(saveFirst))) return await rollBack(context, options, { spool, signal });
@@ -237,7 +239,9 @@ async function rollBack(context: Context, options: Options, state: Run): Promise
   });
   if (prepared === undefined) return;
   const { plan, roomBytes } = prepared;
-  conclude(context, options, plan, await apply(context, plan, roomBytes, signal));
+  const wayBack = new WayBack(context, () => (options.undoRev.length > 0 ? rangesOf(plan.changes) : [options]));
+  const result = await apply(context, plan, roomBytes, wayBack);
+  conclude(context, options, plan, result, wayBack.showIfUncertain(result));
 }
 
 export const command = defineCommand({

@@ -24,7 +24,7 @@ import type { DiffJson } from '../../printers/documents/keys.ts';
 
 const flags = {
   prefix: bool(false, 'compare all keys that begin with the key'),
-  exitCode: bool(false, 'exit with 1 if there are differences'),
+  exitCode: bool(false, 'exit with 8 if there are differences'),
   decode: bool(false, 'show the changed lines of Kubernetes objects, text and JSON'),
   encryptionConfig: valueFlags.encryptionConfig,
   ...keyFileFlags,
@@ -117,7 +117,7 @@ async function run(context: Context, options: Options): Promise<number> {
       }
     }),
   );
-  return exitCode && differences > 0 ? ExitCode.Error : ExitCode.Success;
+  return exitCode && differences > 0 ? ExitCode.ConditionFalse : ExitCode.Success;
 }
 
 /**

@@ -1,6 +1,6 @@
 /** The flags of `watch` that apply to the whole command line and that Go's etcdctl lacks, and their combinations. */
 import { badArgs, badFeature } from '../../errors/errors.ts';
-import { bool, duration, type FlagValues, string } from '../../flags/index.ts';
+import { bool, duration, type FlagValues, singleString } from '../../flags/index.ts';
 import type { watchFlags } from './request.ts';
 
 const ONLY = ['put', 'delete'];
@@ -11,10 +11,9 @@ export const ownFlags = {
     false,
     'first print the current keys as PUT events; if history is lost later, print the differences and go on',
   ),
-  only: string('', 'report only events of this type: put or delete', { values: ONLY, empty: 'ignored' }),
+  only: singleString('report only events of this type: put or delete', { values: ONLY, empty: 'ignored' }),
   debounce: duration('0s', 'run the command once for a burst of changes, when no change has come for this long'),
-  until: string(
-    '',
+  until: singleString(
     'exit once any of the keys exists (exists), all of them are gone (delete), or after the first change (change)',
     { values: UNTIL, empty: 'ignored' },
   ),

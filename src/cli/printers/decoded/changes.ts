@@ -23,6 +23,8 @@ import { changedKey, changeKind, changeMarks, keyText } from '../stored.ts';
 
 const deleted = 1;
 
+type Stored = Pick<KeyValue, 'key' | 'value'>;
+
 /**
  * Formats an event for a terminal: the time, whether the key was added (+), changed (~) or removed (-), the revision,
  * the field manager, and the changed lines of the value.
@@ -71,13 +73,13 @@ export function changedLines({ before, after }: KeyChange, decode: Decoder, isTe
  * Returns the changed lines of a value. If the stored bytes differ although no line does, it returns one line that
  * begins with # and says what changed. So the result is empty only if the values are the same.
  */
-export function valueChanges(before: KeyValue | undefined, after: KeyValue, decode: Decoder): string[] {
+export function valueChanges(before: Stored | undefined, after: Stored, decode: Decoder): string[] {
   const lines = diffLines(valueLines(before, decode), valueLines(after, decode));
   return lines.length > 0 ? lines : hiddenChanges(before, after, decode);
 }
 
 /** Returns the lines that replace an empty diff: one remark, or none if the stored bytes are the same. */
-export const hiddenChanges = (before: KeyValue | undefined, after: KeyValue, decode: Decoder): string[] =>
+export const hiddenChanges = (before: Stored | undefined, after: Stored, decode: Decoder): string[] =>
   before === undefined || equalBytes(before.value, after.value)
     ? []
     : [`# ${describeHidden(decode(before), decode(after))}`];
@@ -110,7 +112,7 @@ function entriesNotIn(others: readonly JsonObject[], entries: readonly JsonObjec
 }
 
 /** Returns the lines of a value for diffs: without the bookkeeping, which changes with every write. */
-export function valueLines(kv: KeyValue | undefined, decode: Decoder): string[] {
+export function valueLines(kv: Stored | undefined, decode: Decoder): string[] {
   if (kv === undefined) return [];
   const decoded = decode(kv);
   const shown = decoded.type === 'kubernetes' ? { ...decoded, value: withoutBookkeeping(decoded.value) } : decoded;

@@ -9,6 +9,19 @@ export function yamlText(value: JsonInput): string {
   return isBlock(value) ? block(value, '') : `${scalar(value, '')}\n`;
 }
 
+/** Without a question mark before it, a key of YAML may have at most 1024 characters. */
+const MAX_SIMPLE_KEY = 1000;
+
+/**
+ * Writes one member of a flat map. It quotes more than `yamlText`, because `import` refuses text that seems to be a
+ * comment, a line `KEY=VALUE` or a piece of JSON.
+ */
+export function yamlEntry(key: string, value: string): string {
+  const name = /^[\w./-]+$/.test(key) && isPlain(key) ? key : quoted(key);
+  const text = value.endsWith(',') && !value.includes('\n') ? quoted(value) : stringText(value, '');
+  return `${name.length > MAX_SIMPLE_KEY ? `? ${name}\n` : name}: ${text}\n`;
+}
+
 /** Bytes that are written with the tag `!!binary`. Other bytes become a string in base64, as in JSON. */
 export class YamlBinary extends Uint8Array {}
 
