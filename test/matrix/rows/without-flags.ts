@@ -16,6 +16,7 @@ export const FLAGS_WITHOUT_ROW: Readonly<Record<string, readonly string[]>> = {
     ...of('history, snapshot history', 'diff keys-only managers'),
     ...of('export, get, history, watch, snapshot diff, snapshot get, snapshot history', 'decode encryption-config'),
     ...of('cp, doctor, import, make-mirror, mv, put, rollback, top', 'encryption-config'),
+    ...of('import, rollback', 'diff'),
     ...of('watch', 'only debounce'),
     ...of('doctor', 'verbose'),
     ...of('defrag, doctor, endpoint health, snapshot save, snapshot verify', 'quiet'),
@@ -99,7 +100,7 @@ export const FLAGS_WITHOUT_ROW: Readonly<Record<string, readonly string[]>> = {
     ...of('context show', 'context'),
   ],
   'configures a new cluster of its own': [
-    ...of('sandbox', 'size port data data-dir auth tls client-cert-auth'),
+    ...of('sandbox', 'size port data flatten from-prefix to-prefix data-dir auth tls client-cert-auth'),
     ...of('sandbox', 'tls-ca tls-cert tls-key tls-client-cert tls-client-key'),
   ],
 };

@@ -64,6 +64,7 @@ describe('a live command and its snapshot twin', () => {
     'a file has no members that could lag': /^\w+ --consistency$/,
     'only a file has a lock to wait for': /^snapshot \w+ --timeout$/,
     'only a file has a digest': /^snapshot \w+ --skip-hash-check$/,
+    'only a file is encrypted': /^snapshot \w+ --identity$/,
     'it chooses the RPC': /^get --stream$/,
   };
   const twins = [...commands.keys()]

@@ -81,6 +81,16 @@ describe('a cluster begins with the keys', () => {
     expect(await begun(fileOf(JSON.stringify(data)), { flatten: true })).toStrictEqual(stored);
   });
 
+  it("startCluster's options fromPrefix and toPrefix give the keys that import gives", async () => {
+    const data = { db: { host: 'db1' }, other: 'x' };
+    expect(await begun(data, { flatten: true, toPrefix: '/shop/' })).toStrictEqual({
+      '/shop/db/host': 'db1',
+      '/shop/other': 'x',
+    });
+    expect(await begun(data, { flatten: true, fromPrefix: '/db/', toPrefix: '' })).toStrictEqual({ host: 'db1' });
+    await expect(begun(data, { fromPrefix: '/typo/' })).rejects.toThrow('begins with "/typo/"');
+  });
+
   it("startCluster's flatten option refuses two leaves with the same key, and a snapshot", async () => {
     const data = { a: { b: 1 }, 'a/b': 2 };
     await expect(begun(data, { flatten: true })).rejects.toThrow('has "/a/b" twice');

@@ -5,7 +5,11 @@ import { openClient } from '../../../src/client/index.ts';
 import { type SandboxOptions, startSandbox } from '../../../src/embed/sandbox/index.ts';
 import { startCluster, StartError } from '../../../src/embed/index.ts';
 import { runPatiently } from '../../support/cli.ts';
+import { History } from '../../support/offline/history.ts';
+import { databaseOf, withDigest } from '../../support/offline/scratch.ts';
 import { issueAuthority, writePair } from '../../support/pki.ts';
+import { itWith } from '../../support/skipped.ts';
+import { LOCKS } from '../../support/system.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 const scratch = temporaryFolder('sandbox-test-');
@@ -38,6 +42,31 @@ describe('a sandbox', () => {
     const sandbox = await startSandbox({ ...options, tls: true, certificates: { ca, cert, key } });
     await sandbox.stop();
     expect(sandbox.env['ETCDCTL_ENDPOINTS']).toContain(`https://${host}:`);
+  });
+
+  itWith(LOCKS)('of two sandboxes that start at once in one data directory, one runs', async () => {
+    const shared = { ...options, size: 3, dataDir: temporaryFolder('shared-') };
+    const [first, second] = await Promise.allSettled([startSandbox(shared), startSandbox(shared)]);
+    const [won, lost] = first.status === 'fulfilled' ? [first, second] : [second, first];
+    expect([won.status, lost]).toMatchObject([
+      'fulfilled',
+      { reason: { message: expect.stringContaining('another sandbox') } },
+    ]);
+    if (won.status === 'fulfilled') await won.value.stop();
+  });
+
+  it('a sandbox takes a value of a snapshot that exceeds the default limit of a request', async () => {
+    const history = new History();
+    history.commit([['large', 'v'.repeat(1_900_000)]]);
+    const data = join(temporaryFolder('large-'), 'snapshot.db');
+    writeFileSync(data, withDigest(databaseOf(history)));
+    const sandbox = await startSandbox({ ...options, data });
+    onTestFinished(() => sandbox.stop());
+    const { out } = await runPatiently(
+      ['get', 'large', '--print-value-only', `--endpoints=${sandbox.endpoints.join()}`],
+      openClient,
+    );
+    expect(out).toHaveLength(1_900_001);
   });
 
   it('a sandbox restarted with the same data directory keeps its data, certificates and password', async () => {

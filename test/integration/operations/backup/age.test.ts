@@ -63,7 +63,9 @@ describeReleases([findRelease('3.3') ?? []].flat(), 'encrypted backups of etcd',
   it("a backup is restored by our tools, and by age, gunzip and Go's tool, to a cluster with the same hash", async () => {
     mkdirSync(at('backups'));
     const before = hash();
-    const file = `${await ours('etcdctl', 'snapshot', 'save', '--dir=backups', '--encrypt', '--identity=key')}`.trim();
+    const file = String(
+      await ours('etcdctl', 'snapshot', 'save', '--dir=backups', '--encrypt', '--identity=key'),
+    ).trim();
     go('put', 'later', 'write');
     expect(hash()).not.toBe(before);
     expect(
@@ -79,7 +81,7 @@ describeReleases([findRelease('3.3') ?? []].flat(), 'encrypted backups of etcd',
     writeFileSync(at('piped.age'), bytes);
     shell('age -d -i key piped.age | gunzip >piped.db');
     expect(go('snapshot', 'status', at('piped.db'))).toMatch(/^[\da-f]+, \d+, /);
-    writeFileSync(at('piped.age'), bytes.with(-100, bytes.at(-100)! ^ 1));
+    writeFileSync(at('piped.age'), bytes.with(1000, bytes[1000]! ^ 1));
     expect(() => shell('age -d -i key piped.age >/dev/null')).toThrow('failed to decrypt');
   });
 

@@ -171,7 +171,7 @@ describe('verdicts', () => {
     expect(await compare('app/')).toMatchObject({ code: 0, err: '' });
     expect(await compare('typo/')).toMatchObject(failure('nothing was compared', 1));
     await other.etcd.put('app/b', 'changed');
-    expect(await compare('app/')).toMatchObject(failure('keys that differ: 1'));
+    expect(await compare('app/')).toMatchObject(failure('keys that differ: 1', 8));
   });
 
   it('endpoint health ignores an alarm only in place of 3.3, and only without our own flags', async () => {

@@ -159,6 +159,8 @@ it('if rollback fails with NOSPACE, its undo command covers the failed transacti
   };
   const { err } = await rollback(store, '--undo-rev=3');
   expect(printedCommands(err.replaceAll(/history-\w+/g, 'history'))).toEqual([
+    'etcdctl rollback a --to-rev=3 --dry-run',
+    'etcdctl rollback b --to-rev=3 --dry-run',
     'etcdctl rollback --undo-rev 4 --prefix a',
     'etcdctl alarm disarm',
     'etcdctl rollback --undo-rev 3 --save-first=history.db --free-space',

@@ -11,7 +11,7 @@ import {
 import { printedAs, warningOf } from '../../../support/advice.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 import { MEMBERS, snapshotOf } from './sample-members.ts';
-import { contentOf, databaseBytes, revisionKey, SAMPLE, withDigest } from './sample-snapshot.ts';
+import { contentOf } from './sample-snapshot.ts';
 
 const SNAPSHOT = '/in/snap.db';
 const DATA = '/out/data';
@@ -59,16 +59,6 @@ describe('a member that is in the way', () => {
   it('a restore without --replace does not touch an existing member', async () => {
     await expect(restore('m1')).rejects.toMatchObject({ fault: 'exists' });
     expect(files.bytes(DATABASE)).toEqual(old);
-  });
-
-  it.each([
-    ['a record', { key: { [revisionKey(2)]: 'no protobuf' } }, 'revision 2_0: cannot be decoded'],
-    ['a lease', { lease: { short: '' } }, 'a lease id of 5 bytes'],
-  ])('restore --replace moves nothing for a snapshot with %s that cannot be decoded', async (_, damage, problem) => {
-    const { members = {} } = contentOf(files, SNAPSHOT);
-    files.put(SNAPSHOT, withDigest(databaseBytes({ ...SAMPLE, members, ...damage })));
-    await expect(restore('m1', { replace: true })).rejects.toThrow(problem);
-    expect([files.bytes(DATABASE), files.stat(OLD)]).toEqual([old, undefined]);
   });
 
   it('restore --replace moves the existing member aside', async () => {

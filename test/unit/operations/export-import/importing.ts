@@ -29,6 +29,7 @@ export async function importInto(
       toPrefix: bytes(''),
       ifExists: 'fail',
       resume: false,
+      prune: [],
       expiredLeases: 'fail',
       includeLocks: false,
       ...options,

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { xsalsa20poly1305 } from '@noble/ciphers/salsa.js';
+import { generateIdentity } from 'age-encryption';
 import { startMember } from 'etcdctl';
 import { bytes, connect, type ConnectOptions, json } from 'etcdctl/client';
 import { doctor, saveBackup } from 'etcdctl/operations';
@@ -100,6 +101,20 @@ export const ENTRY_POINT_CASES: Record<Exclude<keyof typeof packageJson.exports,
           await etcd.put('key', 'value');
           const { keys, removed } = await saveBackup(accessTo(cluster), { directory, keep: { last: 1 } });
           assert.deepEqual({ keys, removed }, { keys: 1, removed: [older.path] });
+        }),
+      ),
+    'saveBackup encrypts a backup': () =>
+      withFolder((directory) =>
+        withCluster({}, async (cluster) => {
+          const identity = `${directory}/key`;
+          writeFileSync(identity, await generateIdentity());
+          const { path } = await saveBackup(accessTo(cluster), {
+            directory,
+            encrypt: true,
+            identity,
+            keep: { within: '2d' },
+          });
+          assert.match(readFileSync(path, 'latin1'), /^age-encryption\.org/);
         }),
       ),
     'saveBackup names a missing directory': () =>

@@ -74,6 +74,8 @@ export const OPTION_CASES: Record<keyof ClusterOptions, Cases> = {
     'names a missing file': () => assert.rejects(startCluster({ data: 'missing' }), /^StartError: data: ENOENT/),
   },
   flatten: { 'makes a key of each leaf': () => assertKeys({ data: { a: { b: 1 } }, flatten: true }, { '/a/b': '1' }) },
+  fromPrefix: { 'selects keys': () => assertKeys({ data: { a: '1', b: '2' }, fromPrefix: 'a' }, { a: '1' }) },
+  toPrefix: { 'renames keys': () => assertKeys({ data: { a: '1' }, toPrefix: '/app/' }, { '/app/a': '1' }) },
   auth: {
     'admits root': () => assertServesClients({ auth: true }),
     'refuses a wrong password': () =>

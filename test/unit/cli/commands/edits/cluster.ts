@@ -77,3 +77,10 @@ export const withoutBars = (text: string): string =>
     .split('\n')
     .map((line) => line.split('\r\u001b[K').at(-1))
     .join('\n');
+
+/** Returns what a command has printed besides the way back of a job of several transactions, which way-back.test.ts covers. */
+export const besideWayBack = ({ code, out, err }: CliRun) => ({
+  code,
+  out,
+  err: withoutBars(err).replaceAll(/^(this takes several|after \d+ transactions?, one more).*\n( {2}.*\n)+/gm, ''),
+});

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { fakeIo } from '../../../../support/fakes/fake-io.ts';
 import { denied } from '../../../../support/fakes/key-store.ts';
-import { Cluster, numbered, timedOut, withoutBars } from './cluster.ts';
+import { besideWayBack, Cluster, numbered, timedOut } from './cluster.ts';
 
 const two = { '/a/1': 'x', '/a/2': 'y' };
 const MV = 'mv /a/ /b/ --prefix';
@@ -118,7 +118,7 @@ describe('a move that stops', () => {
     const cluster = inSteps();
     cluster.loseWrite(2, false);
     const err = `Error: mv stopped after 2 of 8 keys: context deadline exceeded\n  it is unknown whether one more transaction was applied\n${hint}`;
-    expect(await cluster.run(MV)).toMatchObject({ code: 1, out: '', err });
+    expect(besideWayBack(await cluster.run(MV))).toEqual({ code: 1, out: '', err });
     expect(await cluster.run(MV)).toMatchObject({ code: 0 });
     expect(cluster.keys()).toEqual(numbered('/b/', 8));
   });
@@ -127,28 +127,28 @@ describe('a move that stops', () => {
     const cluster = inSteps();
     cluster.onWrite = (send, number) => (number === 2 ? Promise.reject(denied()) : send());
     const err = `Error: cp stopped after 2 of 8 keys: etcdserver: permission denied\n  hint: to continue: etcdctl ${CP} --if-exists=skip\n`;
-    expect(await cluster.run(CP)).toMatchObject({ code: 1, err });
+    expect(besideWayBack(await cluster.run(CP))).toMatchObject({ code: 1, err });
   });
 
   it('Ctrl-C stops a move between two steps, and shows how to undo the steps so far', async () => {
     const [cluster, io] = [inSteps(), fakeIo({ tty: true, env: { NO_COLOR: '1' } })];
     cluster.beforeWrite(2, () => io.interrupt('SIGINT'));
-    const { code, err } = await cluster.run(MV, { io });
-    expect([code, withoutBars(err)]).toEqual([
+    const run = await cluster.run(MV, { io });
+    expect([run.code, besideWayBack(run).err]).toEqual([
       130,
       `to undo: etcdctl rollback --undo-rev 10-11 --prefix /\nError: mv stopped after 4 of 8 keys: interrupted\n${hint}`,
     ]);
-    expect(err).toMatch(/moving .* 25% of 8/);
+    expect(run.err).toMatch(/moving .* 25% of 8/);
   });
 
   it('a move stops if the cluster is restored, and offers no undo for revisions that no longer exist', async () => {
     const cluster = inSteps();
     cluster.beforeWrite(2, () => cluster.replace({ '/a/000': 'v' }));
-    const { code, err } = await cluster.run(MV, { tty: true });
-    expect([code, withoutBars(err)]).toEqual([
+    const { code, err } = besideWayBack(await cluster.run(MV, { tty: true }));
+    expect([code, err]).toEqual([
       1,
       expect.stringMatching(
-        /^Error: mv stopped after 2 of 8 keys: the revision went back.*\n.*unknown.*\n.*restored or wiped/,
+        /^do not use the plan above.*\nError: mv stopped after 2 of 8 keys: the revision went back.*\n.*unknown.*\n.*restored or wiped/,
       ),
     ]);
   });

@@ -7,7 +7,7 @@ import { deleteSaved } from '../../../../../src/operations/key-edits/index.ts';
 import type { Init, TxnRequest } from '../../../../../src/protocol/wire/index.ts';
 import { bytes, denied, rpcError, text } from '../../../../support/fakes/key-store.ts';
 import { printedCommands } from '../../../../support/printed-commands.ts';
-import { Cluster, numbered, timedOut } from './cluster.ts';
+import { besideWayBack, Cluster, numbered, timedOut } from './cluster.ts';
 
 const two = { '/a/1': 'x', '/a/2': 'y' };
 const noSpace = () => rpcError('etcdserver: mvcc: database space exceeded', 8);
@@ -22,7 +22,7 @@ describe('a full etcd 3.3, which refuses every transaction', () => {
   it('del --glob deletes the matches one by one, and its undo has all their revisions', async () => {
     const cluster = full({ ...numbered('/a/', 40), '/b': 'stays' });
     const err = 'to undo: etcdctl rollback --undo-rev 43-82 --prefix /a/\n';
-    expect(await cluster.run('del /a/* --glob', { tty: true })).toMatchObject({ code: 0, out: '40\n', err });
+    expect(besideWayBack(await cluster.run('del /a/* --glob', { tty: true }))).toEqual({ code: 0, out: '40\n', err });
     expect(cluster.keys()).toEqual({ '/b': 'stays' });
   });
 
@@ -63,7 +63,7 @@ describe('import', () => {
   it('import finds a transaction whose answer was lost, also with a new lease, and continues', async () => {
     const cluster = Object.assign(new Cluster(), { maxTxnOps: 1 });
     cluster.loseWrite(1, true);
-    const { code, err } = await cluster.run('import', { stdin });
+    const { code, err } = besideWayBack(await cluster.run('import', { stdin }));
     expect([code, err, cluster.keys()]).toEqual([0, '', { '/a/1': 'x@9', '/a/2': 'y' }]);
   });
 });

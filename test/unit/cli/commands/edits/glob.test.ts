@@ -3,7 +3,7 @@ import type { RangeRequest } from '../../../../../src/protocol/wire/index.ts';
 import { fakeIo } from '../../../../support/fakes/fake-io.ts';
 import { denied, text } from '../../../../support/fakes/key-store.ts';
 import { temporaryFolder } from '../../../../support/temporary-folder.ts';
-import { Cluster, numbered } from './cluster.ts';
+import { besideWayBack, Cluster, numbered } from './cluster.ts';
 
 const services = {
   '/r': '0',
@@ -126,7 +126,7 @@ describe('del', () => {
     cluster.beforeWrite(1, () => io.interrupt('SIGINT'));
     const err =
       "Error: del stopped after 2 of 3 keys: interrupted\n  hint: to continue: etcdctl del '/s/*/port' --glob\n";
-    expect(await cluster.run(`del ${PORTS}`, { io })).toMatchObject({ code: 130, out: '2\n', err });
+    expect(besideWayBack(await cluster.run(`del ${PORTS}`, { io }))).toEqual({ code: 130, out: '2\n', err });
   });
 
   it.each([

@@ -24,10 +24,11 @@ it('import --dry-run lists the keys that would change, without their values', as
 
 it.each([
   [PRUNE, applied, 0],
-  [PRUNE, { ...applied, '/app/stray': 'x' }, 1],
-  [PRUNE, { ...applied, '/app/new': 'edited' }, 1],
+  [PRUNE, { ...applied, '/app/stray': 'x' }, 8],
+  [PRUNE, { ...applied, '/app/new': 'edited' }, 8],
   ['import', { ...applied, '/app/stray': 'x' }, 0],
-  ['import', {}, 1],
+  ['import', {}, 8],
+  ['import', { ...applied, '/app/new': 'edited' }, 8],
 ])('%s --dry-run --exit-code on %j exits with %d', async (line, keys, code) => {
   expect(await new Cluster(keys).run(`${line} --dry-run --exit-code`, input())).toMatchObject({ code, err: '' });
 });
@@ -56,6 +57,26 @@ it('the prefix of --prune names the keys after --to-prefix', async () => {
   expect(cluster.keys()).toEqual({ '/app/equal': '1', '/app2/other': 'y' });
 });
 
+it.each([
+  ['--prune=/a/ --prune=/b/', ['/c/stray']],
+  ['--prune=/a/ --prune=/', []],
+  ['--prune=/ --from-prefix=/ --to-prefix=/', []],
+])('import %s leaves the stray keys %j', async (flags, left) => {
+  const cluster = new Cluster({ '/a/stray': 'x', '/b/stray': 'x', '/c/stray': 'x' });
+  expect(await cluster.run(`import ${flags} --yes`, input({ '/a/k': '1', '/b/k': '1' }))).toMatchObject({ code: 0 });
+  expect(Object.keys(cluster.keys())).toEqual(['/a/k', '/b/k', ...left]);
+});
+
+it("import --prune refuses Kubernetes' registry even if it would delete no object", async () => {
+  const cluster = new Cluster({ '/registry/stray': 'x' });
+  cluster.put({ '/registry/events/n/e': 'k8s:enc:secretbox:v1:key:data' }, cluster.grant(60n));
+  const run = await cluster.run('import --prune=/ --yes', input());
+  expect(run).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('/registry/events/n/e is an object of Kubernetes'),
+  });
+});
+
 it('import --prune does not delete a key that another client has written since the plan', async () => {
   const cluster = new Cluster(stored);
   cluster.beforeWrite(1, () => cluster.put({ '/app/stray': 'theirs' }));
@@ -73,10 +94,11 @@ it('import --prune deletes nothing after a failed write', async () => {
 it.each([
   ['--prune=/app', 'must end with a slash'],
   ['--prune=', 'empty'],
-  ['--prune=/app/ --from-prefix=/app/', 'cannot be combined with --from-prefix'],
+  ['--prune= --prune=/app/', 'empty'],
+  ['--prune=/app/ --from-prefix=/app/e', '--from-prefix leaves out "/app/changed"'],
+  ['--prune=/app2/ --prune=/app/', 'the input has no key below "/app2/"'],
   ['--prune=/app2/', 'the input has no key below "/app2/"'],
-  ['--prune=/', "overlaps Kubernetes' registry"],
-  ['--prune=/registry/pods/', "overlaps Kubernetes' registry"],
+  ['--prune=/', '/app/secrets/n/s is an object of Kubernetes'],
   ['--prune=/app/', '/app/secrets/n/s is an object of Kubernetes'],
   ['--exit-code', 'needs --dry-run'],
 ])('import %s is refused, and changes nothing', async (flags, error) => {

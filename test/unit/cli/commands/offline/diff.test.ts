@@ -110,8 +110,8 @@ describe('snapshot diff', () => {
     });
   });
 
-  it('snapshot diff --exit-code exits with 1 only if there are differences', async () => {
-    expect(await diff(old, recent, '--exit-code')).toMatchObject({ code: 1, err: '' });
+  it('snapshot diff --exit-code exits with 8 only if there are differences', async () => {
+    expect(await diff(old, recent, '--exit-code')).toMatchObject({ code: 8, err: '' });
     expect(await diff(old, recent, '--exit-code', 'b')).toMatchObject({ code: 0 });
   });
 

@@ -1,0 +1,123 @@
+/** Settings make the round trip from a cluster to a file, through a review, and back. */
+import { expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { byDepth, seeds } from '../../../../support/depth.ts';
+import { bytes } from '../../../../support/fakes/key-store.ts';
+import { Random } from '../../../../support/random.ts';
+import { Cluster } from './cluster.ts';
+
+const CERTIFICATE = '-----BEGIN CERTIFICATE-----\nTUlJQg==\n-----END CERTIFICATE-----\n';
+const PIECES = [
+  'yes no 0640 null ~ 1e3 1.10 true, 2027-01-01 12:30 = KEY=1 cn=admin word __proto__ é😀'.split(' '),
+  ' |\t|\n|\n\n|\r\n|\r|\0|\u0085|\u00a0|\u200b|\u2028|\ufeff|\ufffd|\uffff| #|: |- |? |// |/* '.split('|'),
+  '# & * ! << : | > % @ ` " \' \\ / --- ... [ }'.split(' '),
+  ['{"a": [1, 2]}', '{{ name }}', CERTIFICATE, CERTIFICATE.replaceAll('\n', '\r\n'), 'long'.repeat(300)],
+].flat();
+const textOf = (random: Random, least: number): string =>
+  Array.from({ length: least + random.below(4) }, () => random.pick(PIECES)).join('');
+
+it.each(seeds(byDepth({ gate: 2, full: 20 })))(
+  'import and another reader of YAML get the exported keys and values back (seed %i)',
+  async (seed) => {
+    const random = new Random(seed);
+    for (let round = 0; round < 40; round++) {
+      const pairs = new Map(Array.from({ length: 8 }, () => [textOf(random, 1), textOf(random, 0)]));
+      if (round === 0) for (const piece of PIECES) pairs.set(piece, piece).set(`/${piece}`, '');
+      const [source, target] = [new Cluster(), new Cluster()];
+      for (const [key, value] of pairs)
+        await source.client.kv.put({ key: Buffer.from(key), value: Buffer.from(value) });
+      const { code, out: stdin, err } = await source.run('export -w yaml');
+      expect({ code, err }).toEqual({ code: 0, err: '' });
+      expect(parse(stdin, { mapAsMap: true })).toEqual(pairs);
+      expect(await target.run('import', { stdin }), stdin).toMatchObject({ code: 0 });
+      expect((await target.run('export')).out.split('\n').slice(1)).toEqual(
+        (await source.run('export')).out.split('\n').slice(1),
+      );
+    }
+  },
+);
+
+it('export -w yaml writes full keys in their order, blocks for several lines, and no key with a lease', async () => {
+  const cluster = new Cluster({ '/shop/port': '80', '/shop/ca': CERTIFICATE, '/shop/name': 'shop', '/other': 'x' });
+  cluster.put({ '/shop/up': 'web-1' }, cluster.grant(60n));
+  expect(await cluster.run('export /shop/ -w yaml')).toMatchObject({
+    code: 0,
+    out: `/shop/ca: |\n${CERTIFICATE.replaceAll(/^(?=.)/gm, '  ')}/shop/name: shop\n/shop/port: "80"\n`,
+    err: 'left out: 1 key with a lease\n',
+  });
+});
+
+it.each([
+  [bytes('/z'), Uint8Array.of(0xff), 'the value of /z is not UTF-8'],
+  [Uint8Array.of(0xff), bytes('v'), 'is not UTF-8'],
+  [bytes('kind'), bytes('Pod'), 'import would refuse the result'],
+])(
+  'export -w yaml refuses a key that import could not get back, before any output (case %#)',
+  async (key, value, cause) => {
+    const cluster = new Cluster({ apiVersion: 'v1' });
+    await cluster.client.kv.put({ key, value });
+    const { code, out, err } = await cluster.run('export -w yaml');
+    expect({ code, out }).toEqual({ code: 1, out: '' });
+    expect(err).toMatch(new RegExp(`${cause}.*without -w yaml`, 's'));
+  },
+);
+
+it('the drift check gives 0 after an export, 8 after a change, and 1 for a broken file or a dead cluster', async () => {
+  const cluster = new Cluster({ '/shop/port': '80' });
+  const file = (await cluster.run('export /shop/ -w yaml')).out;
+  const check = async (stdin = file) =>
+    (await cluster.run('import --prune=/shop/ --dry-run --exit-code', { stdin })).code;
+  expect(await check()).toBe(0);
+  cluster.put({ '/shop/port': '81' });
+  expect([await check(), await check(`${file}: "`)]).toEqual([8, 1]);
+  cluster.before = () => new Error('connection refused');
+  expect(await check()).toBe(1);
+});
+
+it('--exit-code fails for an input without keys', async () => {
+  const run = await new Cluster().run('import --dry-run --exit-code', { stdin: '{}' });
+  expect(run).toMatchObject({ code: 1, err: expect.stringContaining('the input has no keys') });
+});
+
+it('a dry run that would change nothing prints one line, also if it renames keys', async () => {
+  const run = await new Cluster({ '/b/k': '1' }).run('import --to-prefix=/b/ --flatten --dry-run --exit-code', {
+    stdin: 'k: 1',
+  });
+  expect(run).toMatchObject({ code: 0, out: '+ 0 ~ 0 = 1\n', err: '' });
+});
+
+const before = { '/app/text': 'a\nold\nc\n', '/app/stray': 'x' };
+const stdin = '/app/text: "a\\nnew\\nc\\n"\n/app/added: y\n';
+
+it.each(['--dry-run', '--yes'])(
+  'import --diff %s shows the changed lines of each value, and each key once',
+  async (flag) => {
+    const { out } = await new Cluster(before).run(`import --prune=/app/ --if-exists=replace --diff ${flag}`, { stdin });
+    expect(out).toMatch(
+      /^\+ \/app\/added\n {2}\+ y\n- \/app\/stray\n {2}- x\n~ \/app\/text\n {2}- old\n {2}\+ new\n[^/]*$/,
+    );
+  },
+);
+
+it('rollback shows values only with --diff', async () => {
+  const cluster = new Cluster(before);
+  const line = `rollback /app/ --prefix --to-rev=${cluster.revision} --dry-run`;
+  cluster.put({ '/app/stray': 'changed' });
+  expect((await cluster.run(`${line} --diff`)).out).toMatch(
+    /^~ \/app\/stray\n {2}- changed\n {2}\+ x\n0 to create, 1 to change/,
+  );
+  expect((await cluster.run(line)).out).not.toContain('- changed');
+  expect(await cluster.run(`${line} --diff -w json`)).toMatchObject({ code: 4, out: '' });
+});
+
+it.each([
+  'import --from-prefix=/a/ --from-prefix=/b/',
+  'get --namespace=a --namespace=b',
+  'put k v --if-value=a --if-value=b',
+  'watch k --only=put --only=delete',
+  'export --compare-context=a --compare-context=b',
+  'snapshot status x --identity=a --identity=b',
+  'sandbox --data=a --data=b',
+])('`%s` is refused, because the first value would be dropped', async (line) => {
+  expect(await new Cluster().run(line)).toMatchObject({ code: 1, err: expect.stringContaining('is given twice') });
+});
