@@ -1,4 +1,5 @@
 /** Turns advice into text, with the facts that its suggested commands need. An adviser never changes. */
+import { WITHOUT_TARGET } from '../../base/advice/render.ts';
 import { type Advice, bare, joinAdvice, type Message } from '../../base/index.ts';
 import {
   adviceText,
