@@ -53,13 +53,19 @@ function lossesOf({ backup, removed, unopened }: Saved): string[] {
 }
 
 /** The faults of a run that has ended in order, but has kept too much. */
-function laxnessOf({ backup, previous, names, unopened }: Saved, keepLast: number, { series }: EtcdRelease): string[] {
+function laxnessOf(
+  { backup, previous, removed, names, unopened }: Saved,
+  keepLast: number,
+  { series }: EtcdRelease,
+): string[] {
   if (backup === undefined) return ['nothing was saved'];
   const hasGap = ({ name }: Backup): boolean => unopened.some((gap) => seriesOf(gap.name) === seriesOf(name));
   const own = names.filter((name) => seriesOf(name) === seriesOf(backup.name));
   const faults = own.length > keepLast && !hasGap(backup) ? [`the series of ${backup.name} is not rotated`] : [];
   if (previous?.epoch !== backup.epoch || hasGap(previous) || seriesOf(previous.name) === seriesOf(backup.name))
     return faults;
+  // After a restore, a later state may also continue the backup of another series, which lossesOf has judged.
+  if (own.length > 1 || removed.length > 0) return faults;
   // The members of an idle etcd 3.3 may store different indexes. A backup without keys is continued by several series.
   const isExcused =
     previous.model.revision === 1n || (series === '3.3' && previous.model.revision === backup.model.revision);
