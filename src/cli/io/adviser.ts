@@ -1,5 +1,4 @@
 /** Turns advice into text, with the facts that its suggested commands need. An adviser never changes. */
-import { WITHOUT_TARGET } from '../../base/advice/render.ts';
 import { type Advice, bare, joinAdvice, type Message } from '../../base/index.ts';
 import {
   adviceText,
@@ -9,6 +8,7 @@ import {
   type Printing,
   type Span,
   spansOf,
+  WITHOUT_TARGET,
 } from '../../base/advice/render.ts';
 
 export type AdviceText = (value: Advice) => string;
