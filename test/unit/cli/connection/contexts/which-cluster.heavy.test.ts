@@ -37,7 +37,8 @@ interface Line {
 }
 
 const isEmpty = (values: object): boolean => Object.keys(values).length === 0;
-const selecting = ({ password: _, ...rest }: Values): Values => rest;
+const selecting = (values: Values): Values =>
+  Object.fromEntries(Object.entries(values).filter(([name]) => name !== 'password'));
 const nameIn = (user?: string) => user?.split(':')[0];
 const passwordIn = ({ user, password }: Values) => password ?? user?.split(':')[1];
 const outcome = (endpoint: string, user?: string, password = 'prompt'): string =>
