@@ -20,9 +20,9 @@ export interface BackupFile {
 
 type Description = Omit<BackupFile, 'path'>;
 
-/** They differ from `.db.gz` and `.db.age`, because a backup that the user has packed is never removed. */
+/** A backup that the user has packed is never removed, so adding `.gz` or `.age` to one ending must not give another. */
 const endingOf = ({ isCompressed, isEncrypted }: Description): string =>
-  isEncrypted ? '.managed.db.gz.age' : isCompressed ? '.managed.db.gz' : '.db';
+  isEncrypted ? '.sealed.db.gz.age' : isCompressed ? '.managed.db.gz' : '.db';
 
 export function backupName(description: Description): string {
   const { clusterId, history, savedAt, revision, isUnconfirmed } = description;
@@ -32,7 +32,9 @@ export function backupName(description: Description): string {
 
 /** Returns the name that a backup of ours would have if it were plain and confirmed. Returns other names unchanged. */
 export const asPlainName = (name: string): string =>
-  name.replace(/\.managed\.db\.gz(\.age)?$/, '.db').replace(/(?<=Z(-h\d+)?-r\d+)-unconfirmed(?=\.db$)/, '');
+  name
+    .replace(/\.(managed\.db\.gz|sealed\.db\.gz\.age)$/, '.db')
+    .replace(/(?<=Z(-h\d+)?-r\d+)-unconfirmed(?=\.db$)/, '');
 
 const namePattern = /^etcd-([0-9a-f]{1,16})-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z(?:-h(\d{1,9}))?-r(\d{1,19})\.db$/;
 

@@ -3,7 +3,7 @@ import { linesOf, type View } from '../../printers/report.ts';
 import type { Listing } from '../../printers/table/draw.ts';
 
 /** The parts that the names of one job's backups have in common: the cluster before the time, and the ending after the revision. */
-const COMMON_PARTS = [/^etcd-[\da-f]+-/, /\.(managed\.)?db[.a-z]*$/];
+const COMMON_PARTS = [/^etcd-[\da-f]+-/, /\.(managed\.|sealed\.)?db[.a-z]*$/];
 
 /**
  * Formats a table whose last column has paths. On a terminal, their folder stands once, above the rows. If the rows are

@@ -112,7 +112,9 @@ export class BackupBench {
   /** The visible file names in the directory, without the cluster ID and the time, such as `r2` or `h2-r5`. */
   names(files = this.files): string[] {
     const visible = files.list('/b').filter((name) => !name.startsWith('.'));
-    return visible.map((name) => name.replace(/^etcd-.*Z-/, '').replace(/(\.managed\.db\.gz(\.age)?|\.db)$/, ''));
+    return visible.map((name) =>
+      name.replace(/^etcd-.*Z-/, '').replace(/(\.managed\.db\.gz|\.sealed\.db\.gz\.age|\.db)$/, ''),
+    );
   }
 
   async *#send(bytes: Uint8Array | Error) {

@@ -23,7 +23,7 @@ const textsOf = ({ warnings }: Awaited<ReturnType<typeof save>>): string => warn
 
 it('an encrypted backup is age around gzip, for the first key of the file', async () => {
   const { path } = await save('a=1', 'both');
-  expect(path).toBe('/b/etcd-abc-20270101T000100Z-r2.managed.db.gz.age');
+  expect(path).toBe('/b/etcd-abc-20270101T000100Z-r2.sealed.db.gz.age');
   const file = bench.files.crash().bytes(path);
   expect(gunzipSync(await decrypted(file, keys.new.secret)).equals(snapshotAfter('a=1'))).toBe(true);
   await expect(decrypted(file, keys.old.secret)).rejects.toThrow('no identity matched');
@@ -115,12 +115,17 @@ it('a plain backup after an encrypted backup needs encrypt: false', async () => 
   await expect(bench.save('a=1 a=2 a=3', 1)).resolves.toMatchObject({ removed: { length: 1 } });
 });
 
-it('a backup that the user has encrypted stops no plain save, and is never removed', async () => {
-  const { path } = await bench.save('a=1');
-  bench.files.put(`${path}.age`, await encrypted(bench.files.bytes(path), keys.old.secret));
-  await bench.save('a=1 a=2', 1);
-  expect(bench.names()).toEqual(['r2.db.age', 'r3']);
-});
+it.each([false, true])(
+  'a backup that the user has encrypted stops no plain save, and is never removed (compressed: %s)',
+  async (compress) => {
+    const { path } = await bench.save('a=1', 0, { compress });
+    bench.files.put(`${path}.age`, await encrypted(bench.files.bytes(path), keys.old.secret));
+    bench.files.remove(path);
+    await bench.save('a=1 a=2', 1, { compress });
+    await save('a=1 a=2 a=3', 'old');
+    expect(bench.names()).toEqual([compress ? 'r2.managed.db.gz.age' : 'r2.db.age', 'r4']);
+  },
+);
 
 it('the list calls a backup without its key unchecked, and a changed backup damaged', async () => {
   await save('a=1', 'old', 0);
