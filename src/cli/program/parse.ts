@@ -86,7 +86,8 @@ async function withIdentity(line: CommandLine): Promise<CommandLine> {
   const path = String(line.flags['identity']) || line.io.env['ETCDCTL_IDENTITY'];
   if (!path) return line;
   const { KeyFile } = await import('../../offline/snapshot/source/packed/age.ts');
-  return withAdviser({ ...line, identity: new KeyFile(path) }, line.adviser.with({ identity: path }));
+  const identity = new KeyFile(path);
+  return withAdviser({ ...line, identity }, line.adviser.with({ identity: identity.path }));
 }
 
 async function withQuiet(line: CommandLine): Promise<CommandLine> {

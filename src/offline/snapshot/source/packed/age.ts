@@ -10,6 +10,7 @@ import {
   readLimitedFile,
 } from '../../../../base/index.ts';
 import { fileError } from '../../../../base/files/system-files.ts';
+import { withoutKeyText } from '../../../../base/key-text.ts';
 import { SnapshotError } from '../../errors.ts';
 
 type Chunks = AsyncIterable<Uint8Array>;
@@ -38,7 +39,7 @@ export class KeyFile {
   #keys: Promise<readonly string[]> | undefined;
 
   constructor(path: string) {
-    this.path = path;
+    this.path = withoutKeyText(path);
   }
 
   /** @throws SnapshotError `no-key` if the file cannot be read, or has anything but secret keys */

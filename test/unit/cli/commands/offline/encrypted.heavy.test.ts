@@ -103,6 +103,22 @@ it.each([
   expect(out + err).not.toMatch(/AGE-SECRET-KEY/i);
 });
 
+it.each([
+  ['a secret key', key.secret],
+  ['a whole key file', key.text],
+  ['a key file in base64', btoa(key.text)],
+  ['a secret key in base64', btoa(key.secret)],
+])('%s in the place of the path is never repeated', async (_, text) => {
+  const runs = [
+    await utl(['snapshot', 'status', scratch.path('backups/s.db.gz.age'), `--identity=${text}`]),
+    await utl(['snapshot', 'status', scratch.path('backups')], { ETCDCTL_IDENTITY: text }),
+  ];
+  for (const { code, out, err } of runs) {
+    expect([code, err]).toEqual([1, expect.stringContaining('a path is expected')]);
+    expect(out + err).not.toContain(text.trim().slice(-30));
+  }
+});
+
 it('a folder whose newest backup the key does not open fails the check, but is not called damaged', async () => {
   scratch.put('other', otherKey.text);
   const { code, out } = await utl(['snapshot', 'verify', scratch.path('backups'), identity('other')]);
