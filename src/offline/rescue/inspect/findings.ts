@@ -245,6 +245,11 @@ function checkLog({ work, paths, log, rules }: Subject, start: SnapshotMark): Fi
  * than this many entries ahead of the log.
  */
 const STARTUP_ENTRIES = 2n;
+/**
+ * A crash loses only the entries of one write to the log. A database that is much further ahead is from elsewhere, such as
+ * from before a restore, and no leader has its entries.
+ */
+const CRASH_ENTRIES = 1000n;
 
 function checkPositions(subject: Subject, start: SnapshotMark): Finding[] {
   const { work, paths, log, database } = subject;
@@ -261,7 +266,8 @@ function checkPositions(subject: Subject, start: SnapshotMark): Finding[] {
   if (!database) return [finding('database', 'notice', `${state}: etcd rebuilds it from the log`)];
   if (index <= log.lastIndex) return checkMembers(subject, database);
   const behind = `${state}, but the log ends at ${log.lastIndex}`;
-  if (canFollowOthers(subject, database)) return [catchesUp(subject, behind), ...checkMembers(subject, database)];
+  if (index <= log.lastIndex + CRASH_ENTRIES && canFollowOthers(subject, database))
+    return [catchesUp(subject, behind), ...checkMembers(subject, database)];
   if (index > log.lastIndex + STARTUP_ENTRIES)
     return [finding('log', 'unsafe', `${behind}: etcd would skip new writes`)];
   const notice = finding(
@@ -291,7 +297,7 @@ function catchesUp({ work, paths }: Subject, behind: string): Finding {
   const salvage = salvageCommand({ source: paths.dataDir, walDir: separateLog(paths), output });
   return {
     ...finding('log', 'notice', `${behind}: the member gets the missing entries from its leader`),
-    fix: advice`start etcd while the other members run. If it ends with "tocommit is out of range", let another member become the leader, and start it again. If the other members are lost for good, do not use --force-new-cluster, but restore the snapshot of: ${salvage}`,
+    fix: advice`if somebody has put this database here by hand, replace the member. After a crash, start etcd while the other members run. If it ends with "tocommit is out of range", let another member become the leader, and start it again. If the other members are lost for good, do not use --force-new-cluster, but restore the snapshot of: ${salvage}`,
   };
 }
 

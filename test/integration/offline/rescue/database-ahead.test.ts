@@ -16,8 +16,8 @@ interface Status {
 }
 
 describeReleases(RELEASES, 'a database that is ahead of its log, on etcd', (release) => {
-  /** Leaves the last member stopped, with a log that lacks the five puts of its database. */
-  async function loseEntries(members: 1 | 3) {
+  /** Leaves the last member stopped, with a log that lacks the last puts of its database. */
+  async function loseEntries(members: 1 | 3, puts = 5) {
     const cluster = await startCluster({ release, members });
     onTestFinished(() => cluster.stop());
     const member = cluster.members.at(-1)!;
@@ -27,7 +27,8 @@ describeReleases(RELEASES, 'a database that is ahead of its log, on etcd', (rele
     cpSync(log, early, { recursive: true });
     member.start();
     await cluster.waitHealthy(members - 1);
-    for (let i = 0; i < 5; i++) await gateway.call('kv/put', { key: base64(`k${i}`) });
+    for (let done = 0; done < puts; done += 5)
+      await Promise.all([0, 1, 2, 3, 4].map((at) => gateway.call('kv/put', { key: base64(`k${at}`) })));
     await member.stop();
     rmSync(log, { recursive: true });
     cpSync(early, log, { recursive: true });
@@ -55,8 +56,11 @@ describeReleases(RELEASES, 'a database that is ahead of its log, on etcd', (rele
     expect(answers[2]!.kvs).toEqual(answers[0]!.kvs);
   });
 
-  it('inspect still fails for a single member, which has no leader to send the entries', async () => {
-    const { inspected } = await loseEntries(1);
+  it.each([
+    ['a single member, which has no leader to send the entries', 1, 5],
+    ['a follower whose database is further ahead than after a crash', 3, 1100],
+  ] as const)('inspect still fails for %s', async (_, members, puts) => {
+    const { inspected } = await loseEntries(members, puts);
     expect(inspected).toMatchObject({ code: 1, out: expect.stringContaining('etcd would skip new writes') });
   });
 });
