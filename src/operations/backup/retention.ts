@@ -47,18 +47,23 @@ function before(time: Date, { years, hours }: Period): Date {
  * @param end the time from which `within` counts back
  */
 export function rulesKeeping(files: readonly BackupFile[], keep: Retention, end: Date): Map<BackupFile, Rule[]> {
+  const rules = new Map(files.map((file) => [file, new Set<Rule>()]));
+  // Hours of unconfirmed snapshots, as during a CORRUPT alarm, must not push out the last backups from before them.
+  for (const counted of [files, files.filter(({ isUnconfirmed }) => !isUnconfirmed)])
+    for (const [rule, some] of keptByEachRule(counted, keep, end)) for (const file of some) rules.get(file)?.add(rule);
+  return new Map(Array.from(rules, ([file, keeping]) => [file, [...keeping]]));
+}
+
+function keptByEachRule(files: readonly BackupFile[], keep: Retention, end: Date): [Rule, readonly BackupFile[]][] {
   const { last = 0, daily = 0, weekly = 0, monthly = 0, within } = keep;
   const start = within && before(end, within);
-  const kept: [Rule, readonly BackupFile[]][] = [
+  return [
     ['last', files.slice(0, Math.max(1, last))],
     ['within', start ? files.filter(({ savedAt }) => savedAt > start) : []],
     ['daily', newestOfEach(files, dayOf).slice(0, daily)],
     ['weekly', newestOfEach(files, weekOf).slice(0, weekly)],
     ['monthly', newestOfEach(files, monthOf).slice(0, monthly)],
   ];
-  const rules = new Map(files.map((file): [BackupFile, Rule[]] => [file, []]));
-  for (const [rule, some] of kept) for (const file of some) rules.get(file)?.push(rule);
-  return rules;
 }
 
 const newestOfEach = (files: readonly BackupFile[], periodOf: (file: BackupFile) => number): BackupFile[] =>

@@ -55,3 +55,9 @@ it('--keep-within keeps what is younger than its period, but not a snapshot of e
 it.each(['', '6m', '30', '1w', '2h1d', '-1d', '1.5d'])('%j is not a period', (text) => {
   expect(parsePeriod(text)).toBeUndefined();
 });
+
+it('unconfirmed snapshots push no confirmed snapshot out, and are removed in their turn', () => {
+  const mixed = files.slice(0, 6).map((file, hours) => ({ ...file, isUnconfirmed: hours >= 1 && hours <= 3 }));
+  const rules = rulesKeeping(mixed, { last: 2 }, mixed[0]!.savedAt);
+  expect(mixed.filter((file) => rules.get(file)!.length > 0).map(({ path }) => path)).toEqual(['0 h', '1 h', '4 h']);
+});
