@@ -69,6 +69,8 @@ async function run(context: Context, { name, ttlSeconds, waitMs, exec }: Options
     obstacle = oldestKey(context, name, lastBounds ?? context.freshBounds());
     waiting.abort();
   }
+  // kubectl may take seconds to open its tunnel, which is no outage.
+  if (waitMs && context.settings.route !== undefined) await context.client();
   let cancelTimer = waitMs ? systemClock.after(waitMs + GRACE_MS, () => endWait(0)) : undefined;
   async function enter(session: Session, onQueued: () => void): Promise<Mutex> {
     if (session.ttlSeconds !== ttlSeconds && !hasWaited)

@@ -131,6 +131,11 @@ it("--kube-pod works without permission to list pods, and shows kubectl's login 
   });
 });
 
+it("lock --timeout takes a free lock although kubectl's login takes longer", async () => {
+  script({ loginMs: 3500 });
+  expect(await etcdctl(`${route} lock --timeout=1500ms job -- echo held`)).toMatchObject({ code: 0, out: 'held\n' });
+});
+
 it('doctor reads the log of a pod that does not run, while other commands give up', async () => {
   const failures = { 'port-forward': 'error: unable to forward port because pod is not running' };
   script({ failures, fields: { '--tail=5000': 'flag provided but not defined: -nmae\n' } });
