@@ -18,6 +18,7 @@ const FOREIGN: Readonly<Record<string, string>> = {
   'cli/v2/v3-hint.ts': "etcd's error for a missing v2 key",
   'client/tls/tls-diagnostics.ts': "the prefix of Go's x509 errors",
   'ecosystem/shell/reader.ts': 'the errors of the package unbash',
+  'offline/snapshot/source/packed/age.ts': 'the error of the package age-encryption for a wrong key',
   'server/process/auto-compaction.ts': "etcd's error for a compacted revision",
   'standalone/bun-socket.ts': "BoringSSL's errors",
 };

@@ -4,9 +4,10 @@ import { DAY_MS } from '../../base/day.ts';
 import { type FileLock, tryLockFile } from '../../base/files/file-lock.ts';
 import { volumeOf } from '../../base/files/volume.ts';
 import { discardTree } from '../../base/files/directories.ts';
-import { attempt, type FileSystem, messageOf, printable, detailsOf } from '../../base/index.ts';
+import { attempt, codeOf, type FileSystem, messageOf, printable, detailsOf } from '../../base/index.ts';
 import type { Disk } from './disk.ts';
 import { BackupError } from './errors.ts';
+import { PartFileError } from './part-file.ts';
 
 /** A lock on a network share may not reach other hosts. */
 const locksTell = (path: string): boolean => attempt(() => volumeOf(path).isShared) === false;
@@ -42,9 +43,9 @@ export function removeLeftovers({ files, disk, directory, clusterId }: Folder, n
 
 /** Names the remaining partial files in the error of a full disk, because they may be what fills it. */
 export function withLeftovers(error: unknown, paths: readonly string[]): unknown {
+  const code = codeOf(error instanceof PartFileError ? error.cause : error);
   const isFull =
-    (error instanceof BackupError && error.reason === 'no-space') ||
-    /no space left|quota exceeded/i.test(messageOf(error));
+    (error instanceof BackupError && error.reason === 'no-space') || code === 'ENOSPC' || code === 'EDQUOT';
   if (!isFull || paths.length === 0) return error;
   const cause = `if no other save is running, remove what a killed run has left: ${printable(paths.join(', '))}`;
   return new BackupError('no-space', messageOf(error), { details: [...detailsOf(error), cause], cause: error });

@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
 import { nodeFiles } from '../../../base/files/node-files.ts';
 import { readFully } from '../../../base/files/read-write.ts';
-import { attempt, equalBytes, type File, type FileSystem } from '../../../base/index.ts';
+import { advice, attempt, equalBytes, type File, type FileSystem } from '../../../base/index.ts';
 import { type BucketVisitor, Checker, Database, type Page, Problems, runSteps } from '../../../storage/bbolt/index.ts';
+import { SAVE_AND_SALVAGE } from '../../../storage/bbolt/errors.ts';
 import { DIGEST_BYTES, hasDigest, SECTOR_BYTES } from '../source/digest.ts';
 import { SnapshotError } from '../errors.ts';
 import { refusePackedFile } from '../source/packed/refusal.ts';
@@ -99,7 +100,7 @@ export async function requireDecodable(database: Database, name: string, signal?
   const problem = pass.hasSoundPages ? !pass.laterRelease && pass.undecodable : problems[0];
   if (!problem) return;
   throw new SnapshotError('invalid', `${name} is damaged, so no data directory was replaced: ${problem}`, {
-    hint: 'use another snapshot, or make a sound one of it with etcdutl salvage',
+    hint: advice`use another snapshot, or ${SAVE_AND_SALVAGE}`,
   });
 }
 

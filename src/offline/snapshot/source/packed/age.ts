@@ -118,7 +118,10 @@ const damaged = (problem: string): SnapshotError =>
 async function keysIn(path: string): Promise<readonly string[]> {
   const { identityToRecipient } = await loadAge();
   const refusal = (problem: string): SnapshotError =>
-    unopened(`the key file ${printable(path)} ${problem}`, 'give --identity a file that age-keygen has written');
+    unopened(
+      `the key file ${printable(path)} ${problem}`,
+      'give --identity=FILE with a file that age-keygen has written',
+    );
   let text: string;
   try {
     const bytes = readLimitedFile(path, inputLimits.configFile);
