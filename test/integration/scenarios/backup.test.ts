@@ -4,6 +4,7 @@ import { copyFileSync, readdirSync, readFileSync, renameSync, truncateSync, utim
 import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import { openClient } from '../../../src/client/index.ts';
+import { lockPartFile } from '../../../src/operations/backup/leftovers.ts';
 import { runPatiently } from '../../support/cli.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 import { describeTogether } from './harness/scenario.ts';
@@ -57,6 +58,8 @@ describeTogether('snapshot save --dir', {}, (scene) => {
     const unfinished = ['1', '2'].map((pid) => join(directory, `etcd-${clusterId}-${pid}.db.part`));
     for (const path of unfinished) writeFileSync(path, 'of a run that was killed');
     utimesSync(unfinished[0]!, 0, 0);
+    // A run that still writes holds this lock.
+    using _running = lockPartFile(unfinished[1]!);
     const report: unknown = JSON.parse(await save('--keep-last=2', '-w', 'json'));
     const path = expect.stringMatching(new RegExp(`^${directory}/etcd-[0-9a-f]+-\\d{8}T\\d{6}Z-r${revision}\\.db$`));
     expect(report).toMatchObject({ path, revision: Number(revision), keys: 3, removed: [first] });

@@ -27,7 +27,7 @@ describeTogether('export and import', {}, (scene) => {
     expect(await etcdctl(['import', ...rename], exported.out)).toMatchObject({
       code: 0,
       out: '+ 304 ~ 0 = 0\n',
-      err: '',
+      err: expect.stringMatching(/^this takes several transactions.*\n( {2}.*\n)+$/),
     });
     expect(await pairs(client, 'to/')).toEqual(await pairs(client, 'from/'));
     const { kvs } = await client.get('to/lock');
@@ -41,7 +41,7 @@ describeTogether('export and import', {}, (scene) => {
     const flags = ['--prune=pruned/', '--if-exists=replace', '--yes'];
     const { err } = await etcdctl(['import', ...flags], 'pruned/0001: new\npruned/z: new\n');
     expect(await pairs(client, 'pruned/')).toEqual(['0001=new', 'z=new']);
-    expect(await etcdctl([...printedArguments(printedCommands(err)[0]!), '--yes'])).toMatchObject({ code: 0 });
+    expect(await etcdctl([...printedArguments(printedCommands(err).at(-1)!), '--yes'])).toMatchObject({ code: 0 });
     expect(await pairs(client, 'pruned/')).toEqual(before);
   });
 

@@ -200,6 +200,6 @@ describe('a server that cannot start', () => {
   it("`etcd --version` prints the version in etcd's format", async () => {
     const server = new OwnEtcd(['--version']);
     await server.ended;
-    expect(server.log).toMatch(/^etcd Version: 3\.7\.1\nGit SHA: .*\nGo Version: .*\nGo OS\/Arch: \w+\/\w+\n$/);
+    expect(server.log).toMatch(/^etcd Version: 3\.7\.5\nGit SHA: .*\nGo Version: .*\nGo OS\/Arch: \w+\/\w+\n$/);
   });
 });
