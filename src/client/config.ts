@@ -16,6 +16,8 @@ export interface ClientConfig {
   readonly dialTimeoutSource?: DeadlineSource;
   /** Whether opening the client fails unless it has a connection within `dialTimeoutMs`, as up to etcd 3.3.13. */
   readonly connectsAtOnce?: boolean;
+  /** Whether a call fails as soon as every endpoint has refused the connection. By default, it waits for a server. */
+  readonly givesUpIfRefused?: boolean;
   readonly keepAliveTimeMs: number;
   readonly keepAliveTimeoutMs: number;
   /** 0: the client's default of 2 MiB. */

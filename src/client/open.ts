@@ -83,6 +83,7 @@ export async function openClient(config: ClientConfig, deps: ClientDeps = {}): P
   const { onLongWait } = deps;
   const balancer: Balancer = new Balancer(nodes, prepared ?? firstOf(nodes, config, deps.random ?? Math.random), {
     roundFailed: () => void notify?.update(),
+    givesUpIfRefused: config.givesUpIfRefused,
     connected: () => notify?.reset(),
     longWait: onLongWait && (() => void new WaitingNotice(situation, onLongWait).update()),
   });

@@ -179,6 +179,15 @@ export const isTransportError = (error: GrpcError): boolean =>
 const CERTIFICATE_FAILURE =
   /CERT|KEY_USAGE|ISSUER|LEAF_SIGNATURE|UNKNOWN_CA|INVALID_(CA|PURPOSE)|ALERT_(ACCESS_DENIED|HANDSHAKE)/;
 
+export const isRefused = (failure: unknown): boolean => transportFailureOf(failure)?.code === 'ECONNREFUSED';
+
+/** The error of a call that stops waiting because every endpoint has refused the connection. */
+export const refused = (failure: unknown): GrpcError =>
+  new GrpcError(StatusCode.Unavailable, 'connection refused', {
+    unprocessed: true,
+    cause: transportFailureOf(failure),
+  });
+
 /** Returns the failure itself, or the cause of a GrpcError, if that is a TransportFailure. */
 export function transportFailureOf(failure: unknown): TransportFailure | undefined {
   const cause = failure instanceof GrpcError ? failure.cause : failure;

@@ -16,6 +16,7 @@ import type { Context } from '../program/context.ts';
 import { type Answered, missedMembers } from './endpoint-coverage.ts';
 
 export interface Targets {
+  readonly access: ClusterAccess;
   readonly endpoints: readonly string[];
   /** With `--cluster`, the member list. */
   readonly directory?: MemberDirectory;
@@ -34,13 +35,14 @@ export async function findTargets(
   wholeCluster: boolean,
   access = clusterAccess(context),
 ): Promise<Targets> {
-  if (!wholeCluster) return { endpoints: endpointsToVisit(context), missed: () => [] };
+  if (!wholeCluster) return { access, endpoints: endpointsToVisit(context), missed: () => [] };
   const directory = await clusterMembers(access);
   if (!directory.isConfirmed)
     context.report(warning`the cluster has no leader, so the member list comes from one member and may be outdated`);
   const endpoints = directory.members.flatMap((member) => member.clientURLs);
   if (endpoints.length === 0) throw new ClientError('rpc', 'no member has a client URL yet: nothing was checked');
   return {
+    access,
     endpoints,
     directory,
     isProxy: isProxy(directory),
@@ -84,7 +86,7 @@ async function requireClient(access: ClusterAccess): Promise<void> {
 }
 
 /** The answer of one endpoint to a request that was sent to several. */
-interface Asked<Answer> {
+export interface Asked<Answer> {
   readonly endpoint: string;
   readonly answer: Answer | ClientError;
 }
@@ -96,12 +98,11 @@ interface Asked<Answer> {
  */
 export async function askEach<Answer extends Pick<Answered, 'header'>>(
   context: Context,
-  { endpoints, missed }: Targets,
+  { access, endpoints, missed }: Targets,
   what: 'hash' | 'status',
   ask: (client: Client, endpoint: string) => Promise<Answer>,
   report = (message: Detail): void => context.report(message),
 ): Promise<Asked<Answer>[]> {
-  const access = clusterAccess(context);
   const clients = await Promise.all(endpoints.map((endpoint) => connectTo(access, endpoint).catch(requestFailure)));
   // If a login is denied, or the only endpoint cannot be connected, the whole command ends. Any other failure, such as
   // a login timeout, affects only its own endpoint.

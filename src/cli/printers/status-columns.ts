@@ -2,14 +2,16 @@ import type { JsonInput } from '../../base/go/json.ts';
 import { formatSize } from '../../base/index.ts';
 import type { StatusResponse } from '../../protocol/wire/index.ts';
 import { supports } from '../../protocol/wire/releases.ts';
-import type { EndpointStatus } from './endpoints.ts';
+import { answered, type EndpointStatus } from './endpoints.ts';
 import type { Rows } from './rows.ts';
 import { hex } from './text.ts';
+
+type Value = string | bigint | boolean | readonly string[] | null;
 
 interface Column {
   readonly title: string;
   /** The value in JSON, or null if the member does not report it. */
-  readonly value: (status: StatusResponse) => string | bigint | boolean | readonly string[] | null;
+  readonly value: (status: StatusResponse, list: readonly EndpointStatus[]) => Value;
   /** Formats a number for the other formats. */
   readonly text?: (value: bigint) => string;
 }
@@ -22,8 +24,28 @@ export const hasSizeInUse = ({ dbSizeInUse, version }: StatusResponse): boolean 
 export const hasQuota = ({ dbSizeQuota, version }: StatusResponse): boolean =>
   dbSizeQuota !== 0n || supports(version, 'statusStorage');
 
-/** The columns of `endpoint status` in the order of the table, by their names in `--columns`. */
-const columns = {
+const leads = (status: StatusResponse): boolean => status.leader !== 0n && status.leader === memberId(status);
+
+/** Returns null for the leader itself, and if the leader is not among the endpoints that have answered. */
+function entriesBehind(status: StatusResponse, list: readonly EndpointStatus[]): bigint | null {
+  const leader = answered(list).find(
+    ({ status: each }) =>
+      leads(each) && each.header?.cluster_id === status.header?.cluster_id && each.raftTerm >= status.raftTerm,
+  );
+  if (leader === undefined || leads(status)) return null;
+  // A member that answered after the leader can be ahead of the leader's figure.
+  const behind = leader.status.raftIndex - (status.raftAppliedIndex || status.raftIndex);
+  return behind > 0n ? behind : 0n;
+}
+
+function roleOf(entry: EndpointStatus): string {
+  if (entry.failure !== undefined) return entry.isDown ? 'down' : 'unknown';
+  if (entry.status.leader === 0n) return 'no leader';
+  return leads(entry.status) ? 'leader' : entry.status.isLearner ? 'learner' : 'follower';
+}
+
+/** The columns of Go's `endpoint status` in the order of the table, by their names in `--columns`. */
+const goColumns = {
   id: { title: 'ID', value: (status) => hex(memberId(status)) },
   version: { title: 'VERSION', value: (status) => status.version },
   'storage-version': { title: 'STORAGE VERSION', value: (status) => status.storageVersion || null },
@@ -52,38 +74,50 @@ const columns = {
   downgrade: { title: 'DOWNGRADE ENABLED', value: (status) => status.downgradeInfo?.enabled ?? false },
 } as const satisfies Readonly<Record<string, Column>>;
 
+const columns = {
+  ...goColumns,
+  'of-quota': {
+    title: 'OF QUOTA',
+    value: ({ dbSize, dbSizeQuota }) => (dbSizeQuota > 0n ? (dbSize * 100n) / dbSizeQuota : null),
+    text: (percentage) => `${percentage}%`,
+  },
+  behind: { title: 'BEHIND', value: entriesBehind },
+  revision: { title: 'REVISION', value: ({ header }) => header?.revision ?? null },
+} as const satisfies Readonly<Record<string, Column>>;
+
 /** The columns that can be filled even if the endpoint does not answer. */
 const known = {
   endpoint: { title: 'ENDPOINT', value: ({ endpoint }: EndpointStatus) => endpoint },
   name: { title: 'NAME', value: ({ name }: EndpointStatus) => name ?? null },
+  role: { title: 'ROLE', value: roleOf },
 } as const;
 
 /** A column that `--columns` can select. */
 export type StatusColumn = keyof typeof known | keyof typeof columns;
 
-const usual: readonly StatusColumn[] = ['endpoint', ...keysOf(columns)];
-export const statusColumns: readonly StatusColumn[] = ['endpoint', 'name', ...keysOf(columns)];
+const usual: readonly StatusColumn[] = ['endpoint', ...keysOf(goColumns)];
+export const statusColumns: readonly StatusColumn[] = [...keysOf(known), ...keysOf(columns)];
 
-/** For an endpoint that did not answer, only the endpoint, its name and the error are filled in. */
+/** For an endpoint that did not answer, only the endpoint, its name, its role and the error are filled in. */
 export function statusRows(list: readonly EndpointStatus[], selected: readonly StatusColumn[] = usual): Rows {
   return {
     head: selected.map((column) => (isKnown(column) ? known[column] : columns[column]).title),
-    rows: list.map((entry) => selected.map((column) => cellOf(entry, column))),
+    rows: list.map((entry) => selected.map((column) => cellOf(entry, column, list))),
   };
 }
 
 /** Returns an object for each endpoint, whose fields have the names of the columns. */
 export const statusObjects = (list: readonly EndpointStatus[], selected: readonly StatusColumn[]): JsonInput =>
-  list.map((entry) => Object.fromEntries(selected.map((column) => [column, valueOf(entry, column)])));
+  list.map((entry) => Object.fromEntries(selected.map((column) => [column, valueOf(entry, column, list)])));
 
-function valueOf(entry: EndpointStatus, column: StatusColumn): ReturnType<Column['value']> {
+function valueOf(entry: EndpointStatus, column: StatusColumn, list: readonly EndpointStatus[]): Value {
   if (isKnown(column)) return known[column].value(entry);
   if (entry.failure !== undefined) return column === 'errors' ? [entry.failure] : null;
-  return columns[column].value(entry.status);
+  return columns[column].value(entry.status, list);
 }
 
-function cellOf(entry: EndpointStatus, column: StatusColumn): string {
-  const value = valueOf(entry, column);
+function cellOf(entry: EndpointStatus, column: StatusColumn, list: readonly EndpointStatus[]): string {
+  const value = valueOf(entry, column, list);
   const { text = String }: Partial<Column> = isKnown(column) ? {} : columns[column];
   return typeof value === 'bigint' ? text(value) : [value ?? ''].flat().join(', ');
 }

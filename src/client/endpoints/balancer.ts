@@ -4,7 +4,7 @@ import type { CallBounds } from '../api.ts';
 import { type Departure, leave } from './leave.ts';
 import type { Link, Node } from './node.ts';
 import { boundsError, jittered, pause, within } from '../pause.ts';
-import { clientClosed, misconfigured, needsOtherCertificate } from '../retry.ts';
+import { clientClosed, isRefused, misconfigured, needsOtherCertificate, refused } from '../retry.ts';
 
 /** How long to wait for one endpoint to connect before connecting to the next one in parallel. */
 const HEAD_START_MS = 50;
@@ -27,8 +27,9 @@ interface Race {
   waiters: number;
 }
 
-/** Callbacks that report the progress of connecting. */
+/** Callbacks that report the progress of connecting, and the setting that ends it early. */
 export interface BalancerListener {
+  readonly givesUpIfRefused?: boolean | undefined;
   /**
    * Called when every endpoint has failed to connect or to serve requests. The balancer then tries all endpoints again.
    */
@@ -230,6 +231,8 @@ export class Balancer {
       if (winner !== undefined) return winner;
       const over = boundsError({ signal });
       if (over !== undefined) throw over;
+      if (this.#listener.givesUpIfRefused && this.nodes.every(({ failure }) => isRefused(failure)))
+        throw refused(this.next.failure);
       this.#listener.roundFailed?.();
       await pause(jittered(waitMs), { signal });
     }

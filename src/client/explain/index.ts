@@ -7,7 +7,7 @@ import { GrpcError, OwnFailureCode, StatusCode, TransportFailure } from '../../p
 import type { CallBounds } from '../api.ts';
 import { ClientError, type Explanation, type Obstacle } from '../errors.ts';
 import { mayHaveBeenApplied } from '../outcome.ts';
-import { isMisconfigured, isTimedOut, needsOtherCertificate, transportFailureOf } from '../retry.ts';
+import { isMisconfigured, isRefused, isTimedOut, needsOtherCertificate, transportFailureOf } from '../retry.ts';
 import { goMessage } from './message.ts';
 import { explainPeerPort, mentionPeerPort } from './peer-port.ts';
 import { explainServer } from './server.ts';
@@ -59,9 +59,8 @@ function isSilent({ failure, isConnected }: EndpointState): boolean {
 }
 
 /** Whether every endpoint has refused the connection. */
-export function hasNoListener({ endpoints }: Situation): boolean {
-  return endpoints.every(({ failure }) => transportFailureOf(failure)?.code === 'ECONNREFUSED');
-}
+export const hasNoListener = ({ endpoints }: Situation): boolean =>
+  endpoints.every(({ failure }) => isRefused(failure));
 
 /**
  * Explains why calls get no response. If the cluster is known to have no leader, describes its quorum. Otherwise

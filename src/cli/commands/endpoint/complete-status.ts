@@ -33,7 +33,7 @@ export async function completeStatus(
   const status = memberStatus(response);
   const lacksSize =
     (status.dbSizeInUse === undefined && (wanted.includes('in-use') || wanted.includes('not-in-use'))) ||
-    (status.dbSizeQuota === undefined && wanted.includes('quota'));
+    (status.dbSizeQuota === undefined && (wanted.includes('quota') || wanted.includes('of-quota')));
   const lacksAlarms = status.alarms === undefined && wanted.includes('errors');
   const access = { ...clusterAccess(context), ...(sizesMs && { requestTimeoutMs: sizesMs }) };
   const readSizes = (): Promise<MemberStatus> => {

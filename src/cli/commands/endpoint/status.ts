@@ -11,11 +11,10 @@ import { ExitCode } from '../../errors/exit-codes.ts';
 import { isPersonAtShell, wrappingWidth } from '../../io/audience.ts';
 import { stringSlice } from '../../flags/index.ts';
 import { clusterFlag } from '../../connection/index.ts';
-import type { EndpointStatus } from '../../printers/index.ts';
 import { type StatusColumn, statusColumns } from '../../printers/status-columns.ts';
-import { askEach, findTargets, type Targets } from '../../command-parts/endpoint-targets.ts';
+import { askEach, findTargets } from '../../command-parts/endpoint-targets.ts';
 import { completeStatus } from './complete-status.ts';
-import { showStatusScreen } from './status-screen.ts';
+import { showStatusScreen, statusEntry } from './status-screen.ts';
 
 const flags = {
   ...clusterFlag,
@@ -32,9 +31,10 @@ interface Options {
 }
 
 async function run(context: Context, { wholeCluster, columns }: Options): Promise<void> {
-  const targets = await findTargets(context, wholeCluster);
   const isScreen = columns.length === 0 && showsShortTable(context);
-  const list = isScreen ? await showStatusScreen(context, targets) : await showColumns(context, targets, columns);
+  const list = isScreen
+    ? await showStatusScreen(context, wholeCluster)
+    : await showColumns(context, wholeCluster, columns);
   if (list.some(({ failure }) => failure !== undefined)) throw new SilentExit(ExitCode.Error);
 }
 
@@ -42,7 +42,8 @@ async function run(context: Context, { wholeCluster, columns }: Options): Promis
 const showsShortTable = ({ settings, io }: Context): boolean =>
   settings.format === 'table' && wrappingWidth(io.stdout) !== undefined && isPersonAtShell(io);
 
-async function showColumns(context: Context, targets: Targets, columns: readonly StatusColumn[]) {
+async function showColumns(context: Context, wholeCluster: boolean, columns: readonly StatusColumn[]) {
+  const targets = await findTargets(context, wholeCluster);
   const members = columns.includes('name') ? await membersOf(context) : [];
   const wanted = columns.length > 0 ? columns : usualExtras(context);
   const ask = async (client: Client, endpoint: string): Promise<StatusResponse> => {
@@ -50,13 +51,7 @@ async function showColumns(context: Context, targets: Targets, columns: readonly
     if (wanted.length === 0 || supports(response.version, 'statusStorage')) return response;
     return completeStatus(context, { client, endpoint, response }, wanted);
   };
-  const list = (await askEach(context, targets, 'status', ask)).map(({ endpoint, answer }): EndpointStatus => {
-    if (answer instanceof ClientError) {
-      const name = members.find(({ clientURLs }) => clientURLs.includes(endpoint))?.name;
-      return { endpoint, name, failure: answer.summary() };
-    }
-    return { endpoint, name: members.find(({ ID }) => ID === answer.header?.member_id)?.name, status: answer };
-  });
+  const list = (await askEach(context, targets, 'status', ask)).map((asked) => statusEntry(asked, members));
   if (columns.length === 0) context.print.endpointStatus(list);
   else context.print.endpointColumns(list, columns);
   return list;

@@ -1,12 +1,10 @@
 /** The short table of `endpoint status` for a person, because all sixteen columns do not fit a terminal. */
 import { groupBy } from '../../../base/group-by.ts';
-import { formatSize, printable } from '../../../base/index.ts';
+import { printable } from '../../../base/index.ts';
 import { hasReason } from '../../../client/index.ts';
-import type { StatusResponse } from '../../../protocol/wire/index.ts';
 import { answered, type EndpointStatus } from '../endpoints.ts';
 import type { PrinterOptions } from '../options.ts';
-import { hasSizeInUse } from '../status-columns.ts';
-import { hex } from '../text.ts';
+import { statusRows } from '../status-columns.ts';
 import { wrapWords } from '../wrap-advice.ts';
 import type { Listing } from './draw.ts';
 import { showTo } from './show.ts';
@@ -24,42 +22,16 @@ export function showStatus(options: PrinterOptions, list: readonly EndpointStatu
 
 const nameOf = ({ name, endpoint }: EndpointStatus): string => printable(name || endpoint);
 
-const leads = ({ leader, header }: StatusResponse): boolean => leader !== 0n && leader === header?.member_id;
-
-function cellsOf(entry: EndpointStatus, list: readonly EndpointStatus[]): string[] {
-  if (entry.failure !== undefined) return [nameOf(entry), entry.isDown ? 'down' : 'unknown', '', '', '', '', ''];
-  const { status } = entry;
-  const { version, dbSize, dbSizeInUse, dbSizeQuota, raftAppliedIndex, raftIndex, header } = status;
-  const role = leads(status) ? 'leader' : status.isLearner ? 'learner' : 'follower';
-  const leader = answered(list).find(
-    ({ status: each }) =>
-      leads(each) && each.header?.cluster_id === header?.cluster_id && each.raftTerm >= status.raftTerm,
-  );
-  // A member that answered after the leader can be ahead of the leader's figure.
-  const behind = leader && !leads(status) && leader.status.raftIndex - (raftAppliedIndex || raftIndex);
-  return [
-    nameOf(entry),
-    status.leader === 0n ? 'no leader' : role,
-    printable(version),
-    formatSize(dbSize),
-    hasSizeInUse(status) ? formatSize(dbSizeInUse) : '',
-    dbSizeQuota > 0n ? `${(dbSize * 100n) / dbSizeQuota}%` : '',
-    typeof behind === 'bigint' ? String(behind > 0n ? behind : 0n) : '',
-  ];
-}
-
 /** Each column has a border and two spaces. */
 const widthOf = (head: readonly string[], rows: readonly (readonly string[])[]): number =>
   head.reduce((sum, _, at) => sum + 3 + Math.max(...[head, ...rows].map((row) => displayWidth(row[at] ?? ''))), 1);
 
 function shortTable(list: readonly EndpointStatus[], columns: number): Listing {
   const texts = ['MEMBER', 'ROLE', 'VERSION', 'ENDPOINT', 'ID'];
-  const rows = list.map((entry) => cellsOf(entry, list));
+  const cells = statusRows(list, ['role', 'version', 'size', 'in-use', 'of-quota', 'behind', 'endpoint', 'id']).rows;
   const wideHead = [...HEAD, 'ENDPOINT', 'ID'];
-  const wide = list.map((entry, at) => {
-    const id = entry.failure === undefined ? hex(entry.status.header?.member_id ?? 0n) : '';
-    return [...(rows[at] ?? []), printable(entry.endpoint), id];
-  });
+  const wide = list.map((entry, at) => [nameOf(entry), ...(cells[at] ?? []).map((cell) => printable(cell))]);
+  const rows = wide.map((row) => row.slice(0, HEAD.length));
   if (widthOf(wideHead, wide) <= columns) return { head: wideHead, rows: wide, texts };
   const figures = rows.map((row) => row.slice(1));
   const room = columns - widthOf(HEAD.slice(1), figures) - 3;

@@ -71,10 +71,31 @@ describe('endpoint status --columns', () => {
     ]);
   });
 
+  it('endpoint status --columns has the columns of the short table, and the revision', async () => {
+    const answer = (member_id: bigint, raftIndex: bigint) => ({
+      header: { member_id, revision: 7n },
+      version: '3.6.0',
+      leader: 1n,
+      raftIndex,
+      dbSize: 30n,
+      dbSizeQuota: 120n,
+    });
+    const answers = { a: answer(1n, 20n), b: answer(2n, 15n), c: refused };
+    const argv = ['endpoint', 'status', '--endpoints=a,b,c', '--columns=role,of-quota,behind,revision', '-w', 'json'];
+    const { out } = await runCli(argv, ({ endpoints }) =>
+      fakeClient({ maintenance: { status: answers[endpoints[0] as keyof typeof answers] } }),
+    );
+    expect(JSON.parse(out)).toEqual([
+      { role: 'leader', 'of-quota': 25, behind: null, revision: 7 },
+      { role: 'follower', 'of-quota': 25, behind: 5, revision: 7 },
+      { role: 'down', 'of-quota': null, behind: null, revision: null },
+    ]);
+  });
+
   it('endpoint status refuses an unknown column', async () => {
     const run = await status('--columns=nmae');
     expect(run).toMatchObject({ code: 4, out: '' });
-    expect(run.err).toMatch(/^Error: no column "nmae": the columns are endpoint, name, id, /);
+    expect(run.err).toMatch(/^Error: no column "nmae": the columns are endpoint, name, role, id, /);
   });
 });
 
