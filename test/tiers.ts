@@ -76,7 +76,7 @@ export const GATE = [
   ...inFolder('slow/cli', 'edit-judge'),
 
   // A health check gives no false "ok".
-  ...inFolder('integration/cli/health', 'judge'),
+  ...inFolder('integration/cli/health', 'judge', 'reboot'),
 
   // No fix of `doctor` gives up the newest data.
   ...inFolder('slow/doctor/histories', 'cases'),

@@ -15,7 +15,7 @@ import type { Member, StatusResponse } from '../../protocol/wire/index.ts';
 import { defineCommand } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
 import { badArgs, commandError } from '../errors/errors.ts';
-import { string } from '../flags/index.ts';
+import { singleString } from '../flags/index.ts';
 import { clusterAccess } from '../command-parts/cluster-access.ts';
 import { findMember, listedMember } from '../command-parts/find-member.ts';
 
@@ -95,13 +95,12 @@ async function moveAwayFrom(context: Context, text: string): Promise<void> {
 }
 
 export const command = defineCommand({
-  usage: '<transferee: ID, name or peer URL>',
+  usage: '<transferee: ID, name, URL or host>',
   examples: ['etcdctl move-leader m2', 'etcdctl move-leader --from=m1'],
   flags: {
-    from: string(
-      '',
-      'in place of a transferee: if this member (name or ID) leads, hand over to the healthy voter that is least behind',
-      { empty: 'refused' },
+    from: singleString(
+      'in place of a transferee: if this member leads, hand over to the healthy voter that is least behind',
+      { completes: 'members', empty: 'refused' },
     ),
   },
   completions: 'members',

@@ -2,6 +2,7 @@
 import type { Detail } from '../../../base/index.ts';
 import type { ClientError } from '../../../client/index.ts';
 import type { ClusterGroup, MemberDirectory } from '../../../operations/cluster/index.ts';
+import type { Member } from '../../../protocol/wire/index.ts';
 import type { Finding } from './check-endpoint.ts';
 
 /** What the given endpoints have answered. A single endpoint is asked only for the member list. */
@@ -22,6 +23,8 @@ export interface Round {
   readonly missed: readonly string[];
   /** Human-readable lines that explain a failure. */
   readonly details: readonly Detail[];
+  /** The members that `--without` names, if it is given. */
+  readonly leaving?: readonly Member[] | undefined;
   /** Only our own checks of a whole cluster ask for this, so Go's command lines keep Go's verdict. */
   readonly given?: GivenEndpoints;
 }

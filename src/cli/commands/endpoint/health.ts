@@ -7,7 +7,7 @@ import { quietFlag } from '../../command-parts/quiet-flag.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { ConfigChanges, Context } from '../../program/context.ts';
 import { badArgs, CliError } from '../../errors/errors.ts';
-import { bool, duration, string } from '../../flags/index.ts';
+import { bool, duration, stringArray } from '../../flags/index.ts';
 import { hasTrait, imitates } from '../../io/release-traits.ts';
 import { clusterFlag, includesEndpoint, shownEndpoint } from '../../connection/index.ts';
 import { checkEndpoint, type Clients, type Finding } from './check-endpoint.ts';
@@ -15,6 +15,7 @@ import { withGivenEndpoints } from './given-endpoints.ts';
 import { failureCode } from './health-codes.ts';
 import { repeatRounds } from './rounds.ts';
 import type { Round } from './answers.ts';
+import { mustNotStop, sayMayStop } from './may-stop.ts';
 import { checkMembers } from './shared-urls.ts';
 import { verdictOf } from './verdict.ts';
 import { clusterMembers, findTargets, type Targets } from '../../command-parts/endpoint-targets.ts';
@@ -23,10 +24,12 @@ const flags = {
   ...clusterFlag,
   wait: duration('0s', 'retry every second until all endpoints are healthy, for at most this long'),
   quorum: bool(false, 'check all voting members; succeed if a majority of them is healthy'),
-  without: string(
-    '',
-    'with --quorum: succeed only if the voters other than this member (name or ID) are a healthy majority',
-    { empty: 'refused' },
+  without: stringArray(
+    'with --quorum: succeed only if this member may stop; repeat it for members that stop together',
+    {
+      completes: 'members',
+      empty: 'refused',
+    },
   ),
   exitCodes: bool(
     false,
@@ -39,8 +42,8 @@ interface Options {
   readonly wholeCluster: boolean;
   readonly waitMs: number;
   readonly needsQuorum: boolean;
-  /** The member that is about to be stopped. Empty if there is none. */
-  readonly without: string;
+  /** The members that are about to be stopped together. */
+  readonly without: readonly string[];
   readonly hasExitCodes: boolean;
 }
 
@@ -58,10 +61,12 @@ async function run(context: Context, options: Options): Promise<void> {
     if (round.findings.some(({ health }) => !health)) context.reporter.endQuiet();
     context.print.endpointHealth(round.findings);
     for (const text of round.missed) context.report(warning`${text}`);
-    if (round.state === 'healthy') return await noteUnlistedEndpoints(context, round, clients);
-    throw new CliError(await round.exitCode(clients), 'unhealthy cluster', {
-      details: distinctMessages(round.details),
-    });
+    if (round.state !== 'healthy')
+      throw new CliError(await round.exitCode(clients), 'unhealthy cluster', {
+        details: [...distinctMessages(round.details), ...(round.leaving ? [mustNotStop(round.leaving)] : [])],
+      });
+    await noteUnlistedEndpoints(context, round, clients);
+    if (round.leaving) await sayMayStop(context, round, round.leaving, clients);
   } catch (error) {
     if (!options.hasExitCodes || !(error instanceof ClientError) || error.kind === 'config') throw error;
     throw new CliError(await failureCode(error), error.message, { details: error.details, cause: error });
@@ -195,7 +200,7 @@ export const command = defineCommand<typeof flags, Options>({
   flags,
   prints: () => ['endpointHealth'],
   options({ cluster, wait, quorum, without, exitCodes }) {
-    if (without !== '' && !quorum) throw badArgs('--without needs --quorum');
+    if (without.length > 0 && !quorum) throw badArgs('--without needs --quorum');
     return { wholeCluster: cluster, waitMs: wait, needsQuorum: quorum, without, hasExitCodes: exitCodes };
   },
   run,

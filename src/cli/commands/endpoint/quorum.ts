@@ -15,28 +15,32 @@ import { listedMember } from '../../command-parts/find-member.ts';
 import { commandError } from '../../errors/errors.ts';
 import { distinctEndpoints } from '../../connection/index.ts';
 import type { Round } from './answers.ts';
+import { mustNotStop, namesOf } from './may-stop.ts';
 
 /**
  * Checks whether a majority of the voting members is healthy. Members that are merely unreachable from this machine do
  * not fail the check if one member is healthy, because that member's linearizable read proves that there is a quorum.
  * A member with an expired certificate is not merely unreachable from here, because every client refuses it.
- * @param without the name or ID of a member that must not be needed. Each of the other voters then counts only with proof.
+ * @param without the members that must not be needed. Each of the other voters then counts only with proof.
  */
 export async function checkQuorum(
   access: ClusterAccess,
   { members, ...cluster }: MemberDirectory,
   clients: Clients,
-  without: string = '',
+  without: readonly string[] = [],
 ): Promise<Round> {
   const voters = votersOf({ members });
   const directory = { ...cluster, members: voters };
   const needed = majorityOf(voters.length);
-  const leaving = without === '' ? undefined : listedMember(members, without);
-  const counted = voters.filter((voter) => voter !== leaving);
-  if (leaving !== undefined && counted.length < needed)
+  const leaving = without.length === 0 ? undefined : [...new Set(without.map((text) => listedMember(members, text)))];
+  const counted = voters.filter((voter) => !leaving?.includes(voter));
+  if (leaving !== undefined && counted.length < needed) {
+    const votes = needed === voters.length ? 'every voting member' : `${needed} voting members`;
     throw commandError(
-      `the cluster has no quorum without ${memberName(leaving)}, because a cluster of ${voters.length} needs every voting member`,
+      `the cluster has no quorum without ${namesOf(leaving)}, because a cluster of ${voters.length} needs ${votes}`,
+      [mustNotStop(leaving)],
     );
+  }
   const findings: Finding[] = []; // in order of completion, as etcdctl prints them
   const urls = new Set(voters.flatMap(({ clientURLs }) => clientURLs));
   const check = (endpoint: string): Promise<Finding> =>
@@ -52,11 +56,11 @@ export async function checkQuorum(
     among.some((each) => each.health && isFrom(each, voter, directory));
   const round = (among: readonly Finding[]): Round => {
     const healthy = counted.filter((voter) => isHealthy(voter, among)).length;
-    const count = `${healthy} of ${counted.length} voting members ${leaving ? `other than ${memberName(leaving)} ` : ''}healthy, ${needed} needed`;
+    const count = `${healthy} of ${counted.length} voting members ${leaving ? `other than ${namesOf(leaving)} ` : ''}healthy, ${needed} needed`;
     // A list that no quorum has confirmed may lack a voter.
     const hasEnoughHealthy = healthy >= needed && (leaving === undefined || cluster.isConfirmed);
     const details = [count, ...among.flatMap((each) => each.details)];
-    return { findings: among, missed: missedMembers(directory, among), hasEnoughHealthy, details };
+    return { findings: among, missed: missedMembers(directory, among), hasEnoughHealthy, details, leaving };
   };
   if (round(findings).hasEnoughHealthy) return round(findings);
   const all = [...findings, ...(await configured)];

@@ -85,13 +85,19 @@ export class Network {
     }
   }
 
+  /** Lets a host send nothing to these peers. The client still reaches all hosts. */
+  cut(host: number, peers: readonly number[]): Promise<void> {
+    return this.#shell(peers.map((peer) => `${on(host)} ip route add blackhole ${addressOf(peer)}`).join('\n'));
+  }
+
   async #change(host: number, state: State): Promise<void> {
     if (state === 'sound') return;
     if (state === 'frozen') return this.#shell(`kill -STOP $(<pid${host})`);
-    if (state === 'cut off') {
-      const peers = HOSTS.filter((peer) => peer !== host);
-      return this.#shell(peers.map((peer) => `${on(host)} ip route add blackhole ${addressOf(peer)}`).join('\n'));
-    }
+    if (state === 'cut off')
+      return this.cut(
+        host,
+        HOSTS.filter((peer) => peer !== host),
+      );
     await this.#shell(`kill -KILL $(<pid${host}); while kill -0 $(<pid${host}) 2>&-; do sleep 0.1; done`);
     if (state !== 'down') await this.#start(host, state, state === 'empty' ? [host] : [host, ABSENT_HOST]);
   }

@@ -20,7 +20,13 @@ describe('endpoint health --quorum --without', () => {
       ...voters(...names),
       maintenance: { ...healthyAs(1n).maintenance, status: status(1n) },
     };
-    const argv = ['endpoint', 'health', '--quorum', `--without=${member}`, '--endpoints=m1'];
+    const argv = [
+      'endpoint',
+      'health',
+      '--quorum',
+      ...member.split(' ').map((each) => `--without=${each}`),
+      '--endpoints=m1',
+    ];
     return runCli(argv, clients({ ...sound, m1: first, ...stubs }));
   };
 
@@ -35,6 +41,27 @@ describe('endpoint health --quorum --without', () => {
     expect(await check(member, stubs)).toMatchObject({ code });
   });
 
+  const FIVE = ['m1', 'm2', 'm3', 'm4', 'm5'];
+  const withStatus = (id: bigint) => ({
+    ...healthyAs(id),
+    maintenance: { ...healthyAs(id).maintenance, status: status(id) },
+  });
+
+  it.each([
+    ['m2', {}, undefined, 0, 'm2 may stop: the other members keep the quorum'],
+    ['m2 2', {}, undefined, 0, 'm2 may stop: the other members keep the quorum'],
+    ['m1', {}, undefined, 0, 'm1 may stop if the other members reach each other'],
+    ['m2', { m3: down }, undefined, 1, 'm2 must not stop'],
+    ['m2 m3', {}, undefined, 1, 'm2 and m3 must not stop together'],
+    ['m2 m3', {}, FIVE, 0, 'm2 and m3 may stop: the other members keep the quorum'],
+    ['m2 m3', { m5: down }, FIVE, 1, 'm2 and m3 must not stop together'],
+    ['m3 m2', { m5: down }, FIVE, 1, 'm3 and m2 must not stop together'],
+  ])('the last line says whether %s may stop: case %#', async (member, stubs, names, code, line) => {
+    const others = Object.fromEntries(FIVE.slice(1).map((name) => [name, withStatus(BigInt(name.slice(1)))]));
+    const run = await check(member, { ...others, ...stubs }, names);
+    expect([run.code, (code === 0 ? run.out : run.err).trim().split('\n').at(-1)?.trim()]).toEqual([code, line]);
+  });
+
   it.each([[['m1']], [['m1', 'm2']]])('the cluster %j never passes, and the error says why', async (names) => {
     expect(await check('m1', {}, names)).toMatchObject({
       code: 1,
@@ -46,11 +73,14 @@ describe('endpoint health --quorum --without', () => {
     expect(await check(member, {})).toMatchObject({ code: 1, err: expect.stringMatching(/no member has[^]*3 m3/) });
   });
 
-  it.each([[['--without=m1']], [['--quorum', '--without=']]])('the flags %j are refused', async (flags) => {
-    const { code, err } = await runCli(['endpoint', 'health', ...flags], fakeClient({}));
-    expect(code).not.toBe(0);
-    expect(err).toContain('--without');
-  });
+  it.each([[['--without=m1']], [['--quorum', '--without=']], [['--quorum', '--without=', '--without=m1']]])(
+    'the flags %j are refused',
+    async (flags) => {
+      const { code, err } = await runCli(['endpoint', 'health', ...flags], fakeClient({}));
+      expect(code).not.toBe(0);
+      expect(err).toContain('--without');
+    },
+  );
 });
 
 describe('move-leader --from', () => {
@@ -71,6 +101,11 @@ describe('move-leader --from', () => {
     );
     return { code, moves: first.requests('maintenance.moveLeader') };
   }
+
+  it('a second, different member is refused before any connection', async () => {
+    const { code, err } = await runCli(['move-leader', '--from=m1', '--from=m2'], undefined);
+    expect({ code, err }).toEqual({ code: 1, err: expect.stringContaining('takes only one value') });
+  });
 
   it('a member that does not lead needs no move, and no other member is asked', async () => {
     expect(await move('m2', {}, {})).toEqual({ code: 0, moves: [] });
