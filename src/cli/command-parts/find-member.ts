@@ -1,5 +1,6 @@
 import { isError, printable } from '../../base/index.ts';
 import { formatId } from '../../base/etcd/member-ids.ts';
+import { addressOf, hostOf } from '../../base/etcd/member-urls.ts';
 import { ClientError } from '../../client/index.ts';
 import { listMembers } from '../../operations/cluster/index.ts';
 import type { ClusterAccess } from '../../operations/index.ts';
@@ -19,7 +20,7 @@ export interface FoundMember {
 }
 
 /**
- * Finds the member that a user names by its ID, its name or a peer URL, in this order.
+ * Finds the member that a user names by its ID, its name, a peer URL, a client address or a host, in this order.
  * @param parseId parses a hexadecimal ID, and throws a CliError if the text is not an ID
  * @throws {CliError} exit code 1 if several members match; the error of `parseId` if no member matches
  */
@@ -37,7 +38,7 @@ export async function findMember(
   // Go's error about a hexadecimal number is for scripts.
   if (isScreen(context.io.stderr)) throw noSuchMember(members, text, id.exitCode);
   throw new CliError(id.exitCode, id.message, {
-    details: ['no member has this name or peer URL; the members are:', ...members.map(describe)],
+    details: ['no member has this name, URL or host; the members are:', ...members.map(describe)],
   });
 }
 
@@ -50,24 +51,29 @@ export function listedMember(members: readonly Member[], text: string): Member {
 }
 
 const noSuchMember = (members: readonly Member[], text: string, exitCode: number): CliError =>
-  new CliError(exitCode, `no member has the name, ID or peer URL ${JSON.stringify(text)}`, {
+  new CliError(exitCode, `no member has the name, ID, URL or host ${JSON.stringify(text)}`, {
     details: ['the members are:', ...members.map(describe)],
   });
 
 function onlyFit(members: readonly Member[], text: string, id: unknown): Member | undefined {
   const fitting = fits(members, text, id);
   if (fitting.length < 2) return fitting[0];
-  throw commandError(`${fitting.length} members are called ${text}: use a member ID instead`, fitting.map(describe));
+  throw commandError(`${fitting.length} members match ${text}: use a member ID instead`, fitting.map(describe));
 }
 
 const describe = ({ ID, name, peerURLs }: Member): string =>
   `${formatId(ID)} ${printable(name || '(not started)')} ${peerURLs.join(',')}`;
 
 function fits(members: readonly Member[], text: string, id: unknown): readonly Member[] {
+  const address = addressOf(text);
+  const host = text.replace(/^\[(.*)\]$/, '$1').toLowerCase();
+  const isAddress = (url: string): boolean => hostOf(url) === address?.host && addressOf(url)?.port === address.port;
   const tests: ((member: Member) => boolean)[] = [
     ({ ID }) => ID === id,
     ({ name }) => name !== '' && name === text,
     ({ peerURLs }) => peerURLs.includes(text.replace(/\/$/, '')),
+    ({ clientURLs }) => clientURLs.some(isAddress),
+    ({ peerURLs, clientURLs }) => host !== '' && [...peerURLs, ...clientURLs].map(hostOf).includes(host),
   ];
   return tests.map((test) => members.filter(test)).find((found) => found.length > 0) ?? [];
 }

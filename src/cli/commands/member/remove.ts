@@ -20,7 +20,7 @@ async function confirmRemoval(context: Context, { member, members }: FoundMember
 }
 
 export const command = defineCommand({
-  usage: '<member: ID, name or peer URL>',
+  usage: '<member: ID, name, URL or host>',
   examples: ['etcdctl member remove m3'],
   flags: {},
   completions: 'members',

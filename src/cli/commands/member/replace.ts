@@ -1,12 +1,24 @@
 import { type AdviceText } from '../../io/adviser.ts';
 import { stepByStep } from '../../../base/advice/advice.ts';
-import { advice, type Advice, detailsOf, etcdctl, hint, messageOf, warning } from '../../../base/index.ts';
+import {
+  advice,
+  type Advice,
+  type Detail,
+  detailsOf,
+  etcdctl,
+  hint,
+  messageOf,
+  printable,
+  warning,
+} from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import { wayBack } from '../../../ecosystem/distributions/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import {
   createInspector,
+  followsLeader,
   limitToWait,
+  type MemberState,
   memberName,
   problemText,
   viewCluster,
@@ -40,12 +52,18 @@ import {
 import { type StatusLine, statusLine } from '../../io/status-line.ts';
 import { memberIdArgument, only } from '../../command-parts/arguments.ts';
 import { findMember } from '../../command-parts/find-member.ts';
-import { peerUrls, peerUrlsFlag } from './peer-urls.ts';
+import { peerUrls } from './peer-urls.ts';
 import { findSetup, type SettingKind, startSettingsAs } from './start-settings.ts';
 import type { ReplaceJson } from '../../printers/documents/maintenance.ts';
 
 const flags = {
-  peerUrls: peerUrlsFlag,
+  peerUrls: string(
+    '',
+    "peer URLs of the new member (default: the old member's URLs, if it is down and keeps its name)",
+    {
+      empty: 'refused',
+    },
+  ),
   name: string('', "name of the new member (default: the old member's name, if that member is down)", {
     empty: 'ignored',
   }),
@@ -55,10 +73,12 @@ const flags = {
 
 /** Smaller numbers are more likely names that happen to be hexadecimal, such as `db1`. */
 const MIN_PASTED_ID = 2n ** 32n;
+const AFTER_REMOVAL = 'if an earlier run removed the member';
 
 interface Options {
   readonly text: string;
-  readonly peerURLs: readonly string[];
+  /** Undefined if the new member takes over the old member's URLs. */
+  readonly peerURLs: readonly string[] | undefined;
   readonly name: string;
   readonly waitMs: number;
   readonly isDryRun: boolean;
@@ -79,8 +99,10 @@ async function plan(context: Context, options: Options) {
   const old = view.states.find(({ member }) => !(found instanceof CliError) && member.ID === found.id);
   const isId = !(found instanceof CliError) && found.id >= MIN_PASTED_ID;
   // A removed member's name is known only if the user has typed it.
-  const isName = old === undefined && !isId && !text.includes('://');
-  const wanted = { ...options, name: options.name || (isName ? text : '') };
+  const isName = old === undefined && !isId && !/:|^[\d.]+$/.test(text);
+  const failure = found instanceof CliError ? found : undefined;
+  const peerURLs = options.peerURLs ?? keptUrls(old, options, failure);
+  const wanted = { ...options, peerURLs, name: options.name || (isName ? text : '') };
   if (old === undefined) {
     const isAbsent = text !== '' && !view.members.some(({ name }) => name === text);
     const chance = isAbsent ? chanceOfRemoval(view, wanted) : 'none';
@@ -88,13 +110,27 @@ async function plan(context: Context, options: Options) {
     if (chance !== 'likely' && !(chance === 'possible' && isId && wanted.name !== '')) {
       const rest =
         chance === 'none' ? undefined : await planReplacement(deps, view, old, wanted).catch(() => undefined);
-      throw noSuchMember(text, found instanceof CliError ? found : undefined, rest);
+      throw noSuchMember(text, failure, stepsAfterRemoval(rest));
     }
   }
   const replacement = await planReplacement(deps, view, old, wanted).catch((error: unknown) => {
     throw error instanceof OperationError && error.reason === 'name-needed' ? badArgs(error.message) : error;
   });
-  return { old, replacement, ...(await findSetup(deps, view.states, old, context.settings.local)) };
+  return { old, replacement, peerURLs, ...(await findSetup(deps, view.states, old, context.settings.local)) };
+}
+
+/** A member that runs still needs its URLs, and a new name suggests a new host. */
+function keptUrls(old: MemberState | undefined, { text, name }: Options, failure: CliError | undefined): string[] {
+  if (old === undefined) throw noSuchMember(text, failure, [hint`${AFTER_REMOVAL}, continue with --peer-urls=URL`]);
+  const { member } = old;
+  const isRenamed = name !== '' && member.name !== '' && name !== member.name;
+  if (!followsLeader(old) && !isRenamed) return [...member.peerURLs];
+  throw badArgs('member peer urls not provided', [
+    followsLeader(old)
+      ? `${memberName(member)} is running, and still needs its URLs`
+      : 'a new name may mean a new host',
+    hint`give the new member's URLs with --peer-urls=URL`,
+  ]);
 }
 
 /** Only the operator knows whether the host is new. @param dead the old member, unless it runs or was removed */
@@ -106,21 +142,26 @@ For such a node, ${stepByStep(steps)}`;
 }
 
 /** @param rest the plan for the case that an earlier run has removed the member */
-function noSuchMember(text: string, found: CliError | undefined, rest: ReplacementPlan | undefined): CliError {
+const stepsAfterRemoval = (rest: ReplacementPlan | undefined): Detail[] =>
+  rest
+    ? [hint`${AFTER_REMOVAL}, these steps are left to do:`, ...rest.steps.map(({ command }) => advice`  ${command()}`)]
+    : [hint`${AFTER_REMOVAL}, check whether the new member was added: ${etcdctl`member list`}`];
+
+function noSuchMember(text: string, found: CliError | undefined, fix: readonly Detail[]): CliError {
   const { exitCode, message, details } = found ?? commandError(`there is no member ${text}`);
-  const condition = 'if an earlier run removed the member';
-  const fix = rest
-    ? [hint`${condition}, these steps are left to do:`, ...rest.steps.map(({ command }) => advice`  ${command()}`)]
-    : [hint`${condition}, check whether the new member was added: ${etcdctl`member list`}`];
   return new CliError(exitCode, message, { details: [...details, ...fix] });
 }
 
 async function run(context: Context, options: Options): Promise<void> {
-  const { old, replacement, kind, distribution } = await plan(context, options);
+  const { old, replacement, peerURLs, kind, distribution } = await plan(context, options);
   const state = old && (replacement.isRunning ? `${memberName(old.member)} is running` : problemText(old));
   if (!state) context.report(warning`there is no member ${options.text}: assuming that an earlier run has removed it`);
   if (distribution === 'kubeadm')
-    context.report(newNodeNote(replacement.isRunning ? undefined : old?.member, options.peerURLs));
+    context.report(newNodeNote(replacement.isRunning ? undefined : old?.member, peerURLs));
+  if (options.peerURLs === undefined)
+    context.report(
+      `The new member keeps --peer-urls=${printable(peerURLs.join(','))}, so it must be on the same host.`,
+    );
   const question = state ? `${state}. Replace it?` : 'Add the new member?';
   if (!options.isDryRun) await confirm(context.io, context.settings.yes, { text: question });
   const signal = context.io.interrupts();
@@ -135,7 +176,7 @@ async function run(context: Context, options: Options): Promise<void> {
   context.print.report(replacementReport(report, context.adviser.text));
   if (failure instanceof OperationError && failure.reason === 'unknown-outcome' && !signal.aborted) {
     // The command of a single step would fail if the step was applied.
-    const { text, name, peerURLs } = options;
+    const { text, name } = options;
     const member = old ? formatId(old.member.ID) : text;
     const again = etcdctl`member replace ${member} ${{ name: name || old?.member.name }} --peer-urls=${peerURLs.join(',')}`;
     throw commandError(failure.message, [...failure.details, hint`to continue: ${again}`]);
@@ -202,8 +243,8 @@ function explain(context: Context, { steps }: ReplacementReport, failure: unknow
 }
 
 export const command = defineCommand({
-  usage: '<member: ID, name or peer URL> --peer-urls=<URL> [options]',
-  examples: ['etcdctl member replace m3 --name=m4 --peer-urls=https://10.0.0.4:2380'],
+  usage: '<member: ID, name, URL or host> [options]',
+  examples: ['etcdctl member replace m3 --name=m4 --peer-urls=https://10.0.0.4:2380', 'etcdctl member replace m3'],
   long: `Replace a member with a new one, which is added as a learner and promoted when it has caught up.
 
 Start the new etcd with the settings that the command prints. A member that is down is removed first;
@@ -217,7 +258,7 @@ has no learners, the new member is added as a voter.`,
   prints: () => ['line', 'report'],
   options: (values, parsed): Options => ({
     text: only(parsed, 'member ID is not provided'),
-    peerURLs: peerUrls(values.peerUrls),
+    peerURLs: values.peerUrls === '' ? undefined : peerUrls(values.peerUrls),
     name: values.name,
     waitMs: values.wait,
     isDryRun: values.dryRun,

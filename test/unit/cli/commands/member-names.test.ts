@@ -23,6 +23,9 @@ describe('a member is named', () => {
     ['by a name that looks like an ID', 'cafe', 0xc3n],
     ['by a peer URL, before it was started', 'http://d:1', 0xd4n],
     ['by a peer URL with a slash', 'http://e:1/', 0xe5n],
+    ['by a client URL', 'http://b:2', 0xb2n],
+    ['by a client address without a scheme', 'c:2', 0xc3n],
+    ['by its host', 'G', 0xf7n],
     ['by an ID that the server is to judge', '1234', 0x1234n],
   ])('member commands find a member %s', async (_how, text, ID) => {
     for (const [verb, method, ...flags] of [
@@ -52,18 +55,27 @@ describe('a member is named', () => {
     expect(run).toMatchObject({
       code: 1,
       out: '',
-      err: 'Error: 2 members are called twin: use a member ID instead\n  f6 twin http://f:1\n  f7 twin http://g:1\n',
+      err: 'Error: 2 members match twin: use a member ID instead\n  f6 twin http://f:1\n  f7 twin http://g:1\n',
     });
   });
 
-  it.each(['', 'm9', 'http://x:1'])('the unknown member %j is refused, and all members are listed', async (text) => {
-    const run = await runCli(['member', 'remove', text], fakeClient({ cluster: { memberList: { members } } }));
-    expect(run).toMatchObject({ code: 128, out: '' });
-    expect(run.err).toMatch(
-      /^Error: bad member ID arg .*, expecting ID in Hex\n {2}no member has this name or peer URL; the members are:\n/,
-    );
-    expect(run.err).toContain('\n  d4 (not started) http://d:1\n');
+  it.each(['192.0.2.10', '192.0.2.10:2379'])('the address %s that two members share is refused', async (text) => {
+    const sharing = members.slice(0, 2).map((each) => ({ ...each, clientURLs: ['https://192.0.2.10:2379'] }));
+    const run = await runCli(['member', 'remove', text], fakeClient({ cluster: { memberList: { members: sharing } } }));
+    expect(run).toMatchObject({ code: 1, err: expect.stringContaining(`2 members match ${text}`) });
   });
+
+  it.each(['', 'm9', 'http://x:1', 'a:3'])(
+    'the unknown member %j is refused, and all members are listed',
+    async (text) => {
+      const run = await runCli(['member', 'remove', text], fakeClient({ cluster: { memberList: { members } } }));
+      expect(run).toMatchObject({ code: 128, out: '' });
+      expect(run.err).toMatch(
+        /^Error: bad member ID arg .*, expecting ID in Hex\n {2}no member has this name, URL or host; the members are:\n/,
+      );
+      expect(run.err).toContain('\n  d4 (not started) http://d:1\n');
+    },
+  );
 
   it('a member ID is accepted even if the user may not list the members', async () => {
     const memberList = new ClientError('rpc', 'etcdserver: permission denied');

@@ -23,7 +23,10 @@ beforeEach(() => void startedAs('etcd'));
 afterEach(() => void vi.restoreAllMocks());
 
 /** Three members of which m3 is down. */
-const run = (words: readonly string[], stubs: Stubs['cluster'] = {}, tty = false, old = 'm3') => {
+const run = (words: readonly string[], stubs: Stubs['cluster'] = {}, tty = false, old = 'm3') =>
+  runPlain([old, '--peer-urls=http://new:2380', ...words], stubs, tty);
+
+const runPlain = (words: readonly string[], stubs: Stubs['cluster'] = {}, tty = false) => {
   const cluster = {
     memberList: () => ({ members }),
     memberRemove: () => ({ header }),
@@ -41,7 +44,7 @@ const run = (words: readonly string[], stubs: Stubs['cluster'] = {}, tty = false
           : () => ({ leader: 0xa1n, header: { member_id: endpoints[0]?.includes('m2') ? 0xb2n : 0xa1n } }),
       },
     });
-  return runCli(['member', 'replace', old, '--peer-urls=http://new:2380', ...words], open, { tty });
+  return runCli(['member', 'replace', ...words], open, { tty });
 };
 const settings = `ETCD_NAME="m3"
 ETCD_INITIAL_CLUSTER="m1=http://m1:2380,m2=http://m2:2380,m3=http://new:2380"
@@ -154,7 +157,7 @@ describe('member replace of a member that is not in the list of two healthy vote
     ['m22', [], 128],
     ['m22', ['--name=m4', '--yes'], 128],
     ['', ['--name=m4'], 128],
-    ['http://m2:2379', ['--name=m4'], 128],
+    ['http://m9:2379', ['--name=m4'], 128],
     ['db1', ['--name=m4'], 1],
     ['8e9e05c52164694d', [], 1],
   ])('member replace adds no member for the unknown member "%s" with %j', async (old, words, code) => {
@@ -183,5 +186,24 @@ describe('on kubeadm', () => {
 
   it('member replace does not speak of kubeadm for other members', async () => {
     expect((await run(['--yes'])).err).not.toContain('kubeadm');
+  });
+});
+
+describe('member replace without --peer-urls', () => {
+  it('the new member keeps the URLs of a member that is down, and the command says so', async () => {
+    expect(await runPlain(['m3', '--dry-run'])).toMatchObject({
+      code: 0,
+      out: expect.stringContaining('add m3 as a learner, with http://m3:2380'),
+      err: expect.stringContaining('keeps --peer-urls=http://m3:2380'),
+    });
+  });
+
+  it.each([
+    ['m2', 'still needs its URLs'],
+    ['m3 --name=m4', 'a new name may mean a new host'],
+    ['m9', 'continue with --peer-urls=URL'],
+    ['m3 --peer-urls=', 'empty string'],
+  ])('member replace %s is refused before any step', async (line, text) => {
+    expect(await runPlain(line.split(' '))).toMatchObject({ code: 128, out: '', err: expect.stringContaining(text) });
   });
 });

@@ -26,7 +26,7 @@ describe('the hint below the first line of an error', () => {
     ['get --prefix', 128, "hint: for all keys, give '' as the key"],
     ['endpoint status --columns=name -w protobuf', 4, '--columns does not work with --write-out=protobuf'],
     ['get k --decode -w protobuf', 4, '--decode does not work with --write-out=protobuf'],
-    ['member replace m1', 128, 'hint: give them with --peer-urls=URL'],
+    ['member update m1', 128, 'hint: give them with --peer-urls=URL'],
     ['rollback --rev=3', 1, 'did you mean --to-rev, which goes back to a revision, or --undo-rev, which undoes it?'],
     ['get -n shop', 1, 'did you mean --namespace?'],
     ['lock l kubectl get -o yaml', 1, 'hint: if the flag is for the command to run, write -- before that command'],
