@@ -11,7 +11,8 @@ export interface Audience {
 }
 
 /** Whether an interactive shell has started the command, and shows its stderr. Any hint may then be added. */
-export const isPersonAtShell = (io: Io): boolean => io.stderr.isTty && io.isShellJob?.() === true;
+export const isPersonAtShell = (io: Pick<Io, 'stderr' | 'isShellJob'>): boolean =>
+  io.stderr.isTty && io.isShellJob?.() === true;
 
 /**
  * Whether a run that may still succeed shows hints, minor warnings and progress. No script for Go's tools can depend on

@@ -26,10 +26,11 @@ interface Outlet {
   readonly endQuiet?: (() => void) | undefined;
 }
 
-/** The messages of `inform`. The reporters of one command line share them. */
+/** The messages of `inform`, and the hints that were shown. The reporters of one command line share them. */
 interface Backlog {
   readonly held: Map<string, Message>;
   readonly known: Set<string>;
+  readonly hints: Set<string>;
   mode: 'holding' | 'collecting' | 'released';
 }
 
@@ -41,7 +42,7 @@ export class Reporter {
   constructor(
     adviser: Adviser,
     outlet: Outlet,
-    backlog: Backlog = { held: new Map(), known: new Set(), mode: 'holding' },
+    backlog: Backlog = { held: new Map(), known: new Set(), hints: new Set(), mode: 'holding' },
   ) {
     this.#adviser = adviser;
     this.#outlet = outlet;
@@ -127,13 +128,22 @@ export class Reporter {
     const { stderr } = this.#outlet.audience.io;
     if (hasWarning(message)) this.endQuiet();
     const shown = (text: string): string => safeFor(stderr, mask?.(text) ?? text);
-    const lines = messageLines(message, this.#adviser.printing).flatMap((line, at) => {
+    const lines = messageLines(this.#withNewHints(message), this.#adviser.printing).flatMap((line, at) => {
       const spans = line.spans.map((span) => ({ ...span, text: shown(span.text) }));
       if (at > 0 && wrap) return wrap(spans).map((part) => line.indent + part);
       const text = this.#wrapped({ ...line, spans }) ?? shown(line.text);
       return at === 0 && paint ? paint(text) : text;
     });
     stderr.write(`${lines.join('\n')}\n`);
+  }
+
+  /** If several endpoints fail in the same way, a person sees the hint only below the first failure. */
+  #withNewHints(message: Message): Message {
+    if (message.details === undefined || !showsRemarks(this.#outlet.audience)) return message;
+    const { hints } = this.#backlog;
+    const details = message.details.filter((each) => each.kind !== 'hint' || !hints.has(JSON.stringify(each)));
+    for (const each of details) if (each.kind === 'hint') hints.add(JSON.stringify(each));
+    return { ...message, details };
   }
 
   /** A terminal would break a hint or a cause anywhere, even inside an ID to copy. */

@@ -1,5 +1,6 @@
 import type { Detail } from '../../base/index.ts';
 import { badFeature, validValues } from '../errors/errors.ts';
+import { isPersonAtShell } from '../io/audience.ts';
 import type { Io } from '../io/io.ts';
 import { styles, wantsColor } from '../io/colors.ts';
 import { hasTrait, imitates } from '../io/release-traits.ts';
@@ -23,7 +24,7 @@ export interface FormatPrinter {
  * @throws {CliError} exit code 4 if the format does not support one of `wanted`
  */
 export async function createPrinter(
-  run: Pick<Run, 'replaces' | 'matchedRelease'> & { readonly io: Pick<Io, 'stdout' | 'stderr' | 'env'> },
+  run: Pick<Run, 'replaces' | 'matchedRelease'> & { readonly io: Pick<Io, 'stdout' | 'stderr' | 'env' | 'isShellJob'> },
   settings: { readonly format: Format; readonly hex: boolean },
   wanted: readonly PrinterMethod[],
   isOwn = false,
@@ -51,6 +52,7 @@ export async function createPrinter(
     get lacksSize(): boolean | undefined {
       return io.stdout.lacksSize;
     },
+    isAtShell: () => isPersonAtShell(io),
     // Only health results are coloured, so other commands need not load chalk.
     ...(isColouredText && isColoured(io) && { paint: await paintFor(io) }),
   };

@@ -22,6 +22,8 @@ export interface PrinterOptions {
   readonly columns: number | undefined;
   /** The terminal reports no size, so tables are neither wrapped nor split. */
   readonly lacksSize?: boolean | undefined;
+  /** Whether a person at a shell reads the output. */
+  readonly isAtShell?: () => boolean;
   /** Colours for healthy and unhealthy states. If undefined, the output is plain text. */
   readonly paint?: { readonly out: Paint; readonly err: Paint };
 }

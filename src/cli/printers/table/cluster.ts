@@ -1,8 +1,10 @@
+import { printable } from '../../../base/index.ts';
 import type { DowngradeResponse, ResponseHeader } from '../../../protocol/wire/index.ts';
 import type { Printer } from '../printer.ts';
-import { memberRows } from '../rows.ts';
+import { memberRows, type Rows } from '../rows.ts';
 import { startSettings } from '../member-text.ts';
 import { alarmTypeName, hex } from '../text.ts';
+import type { Listing } from './draw.ts';
 import type { Show } from './show.ts';
 
 type Methods =
@@ -10,6 +12,21 @@ type Methods =
   | `downgrade${'Validate' | 'Enable' | 'Cancel'}`
   | 'moveLeader'
   | 'alarm';
+
+const urlLines = (list = ''): string => printable(list).replaceAll(/:\/\/|,/g, '$&\n');
+
+/** To fit one table, the usual status and role are left empty, and a URL is broken first after its scheme. */
+function memberListing({ head, rows }: Rows): Listing {
+  const narrow = rows.map(([id = '', status = '', name = '', peers, clients, isLearner]) => [
+    id,
+    status === 'started' ? '' : status,
+    name,
+    urlLines(peers),
+    urlLines(clients),
+    isLearner === 'true' ? isLearner : '',
+  ]);
+  return { head, rows, narrow: { head, rows: narrow, texts: ['PEER ADDRS', 'CLIENT ADDRS'] } };
+}
 
 export function clusterTables(show: Show): Pick<Printer, Methods> {
   const showChange =
@@ -34,7 +51,7 @@ export function clusterTables(show: Show): Pick<Printer, Methods> {
     memberRemove: showChange('removed'),
     memberUpdate: showChange('updated'),
     memberPromote: showChange('promoted'),
-    memberList: (response) => show(memberRows(response)),
+    memberList: (response) => show(memberListing(memberRows(response))),
     moveLeader: (leader, target) => show({ head: ['OLD LEADER', 'NEW LEADER'], rows: [[hex(leader), hex(target)]] }),
     alarm: ({ alarms }) =>
       show({

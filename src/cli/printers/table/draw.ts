@@ -1,7 +1,7 @@
 import Table from 'cli-table3';
 import { trimSpace } from '../../../base/go/space.ts';
 import { escapeControls } from '../../../base/index.ts';
-import { type Block, type ColumnWidths, fit, type Placed } from './fit.ts';
+import { type Block, type ColumnWidths, fit, fitWhole, type Placed } from './fit.ts';
 import { displayWidth } from './width.ts';
 import { wrap } from './wrap.ts';
 
@@ -21,6 +21,8 @@ export interface Listing<Text extends Cell = string> {
   readonly rows: Iterable<readonly Text[]>;
   /** The titles of the columns that hold keys or values. Those columns are left-aligned and keep their spaces. */
   readonly texts?: readonly string[];
+  /** If the table would be split, a person at a shell gets this listing in one table, without its empty columns. */
+  readonly narrow?: Listing<Text>;
 }
 
 /**
@@ -34,16 +36,24 @@ const widestCell = 1000;
  * split into several tables.
  * @param columns the terminal's width; undefined if there is none
  */
-export function* draw(listing: Listing<Cell>, columns = Infinity): Generator<string> {
-  const { head, rows, texts = [] } = listing;
+export function* draw(listing: Listing<Cell>, columns = Infinity, isAtShell?: () => boolean): Generator<string> {
+  const usual = prepare(listing);
+  const blocks = fit(usual.widths, columns);
+  const narrow = blocks.length > 1 && listing.narrow && isAtShell?.() ? prepare(listing.narrow) : undefined;
+  const whole = narrow && fitWhole(narrow.widths, narrow.isText, columns);
+  const { head, clean, widths, isText } = whole ? narrow : usual;
+  for (const block of whole ? [whole] : blocks)
+    yield* drawBlock(tighten(block, widths, head, clean), head, clean, isText);
+}
+
+function prepare({ head, rows, texts = [] }: Listing<Cell>) {
   const isText = head.map((title) => texts.includes(title));
   const clean = {
     *[Symbol.iterator]() {
       for (const row of rows) yield row.map((cell, column) => (isText[column] === true ? cell : tidy(textOf(cell))));
     },
   };
-  const widths = measure(head, clean);
-  for (const block of fit(widths, columns)) yield* drawBlock(tighten(block, widths, head, clean), head, clean, isText);
+  return { head, clean, isText, widths: measure(head, clean) };
 }
 
 function measure(head: readonly string[], rows: Rows): ColumnWidths[] {

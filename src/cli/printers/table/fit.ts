@@ -18,6 +18,9 @@ export interface Placed {
 
 // Wide enough for an address or an ID on one line. Only longer cells, such as lists of URLs or errors, are wrapped.
 const cellFloor = 24;
+/** To avoid a split, cells are wrapped down to this width. A number or an ID stays on one line, so that it can be copied. */
+const narrowFloor = 10;
+const idWidth = 16;
 
 /**
  * Fits columns into a maximum width. First makes the widest columns narrower, so that their cells
@@ -26,16 +29,38 @@ const cellFloor = 24;
  * @param columns the maximum width of a block in characters, including its borders
  */
 export function fit(widths: readonly ColumnWidths[], columns: number): readonly Block[] {
-  const wanted = widths.map(({ title, cell }) => Math.max(title, cell));
   const floors = widths.map(({ titleWord, cell }) => Math.max(titleWord, Math.min(cell, cellFloor)));
-  return split(floors, columns).map((members) => {
-    const fitted = shrink(
-      members.map((column) => wanted[column] ?? 0),
-      members.map((column) => floors[column] ?? 0),
-      columns,
-    );
-    return members.map((column, index) => ({ column, width: fitted[index] ?? 1 }));
-  });
+  return split(floors, columns).map((members) => place(members, widths, floors, columns));
+}
+
+/** Fits the columns that are not empty into one block, or returns undefined if their cells would get too narrow. */
+export function fitWhole(
+  widths: readonly ColumnWidths[],
+  isText: readonly boolean[],
+  columns: number,
+): Block | undefined {
+  const members = widths.flatMap(({ cell }, column) => (cell > 0 || column === 0 ? [column] : []));
+  const floors = widths.map(({ titleWord, cell }, column) =>
+    Math.max(titleWord, isText[column] || cell > idWidth ? Math.min(cell, narrowFloor) : cell),
+  );
+  const fits = blockWidth(members.map((column) => floors[column] ?? 0)) <= columns;
+  // The titles wrap first, because the cells need the room.
+  const wrapped = widths.map((each) => ({ ...each, title: each.titleWord }));
+  return fits ? place(members, wrapped, floors, columns) : undefined;
+}
+
+function place(
+  members: readonly number[],
+  widths: readonly ColumnWidths[],
+  floors: readonly number[],
+  columns: number,
+): Block {
+  const fitted = shrink(
+    members.map((column) => Math.max(widths[column]?.title ?? 0, widths[column]?.cell ?? 0)),
+    members.map((column) => floors[column] ?? 0),
+    columns,
+  );
+  return members.map((column, index) => ({ column, width: fitted[index] ?? 1 }));
 }
 
 /** Assigns the columns to blocks, based on their minimum widths. */

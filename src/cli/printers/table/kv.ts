@@ -80,11 +80,12 @@ export const showRange = (show: Show, { kvs }: RangeResponse, how: How, valueTit
 function showKeys(show: Show, kvs: readonly KeyValue[], how: How, valueTitle: string | undefined): void {
   const { ttls } = how;
   const withoutValue = <Text>(cells: Text[]): Text[] => (valueTitle === undefined ? cells.toSpliced(1, 1) : cells);
-  show({
+  const listing = {
     head: withoutValue(['KEY', valueTitle ?? '', ...details, ...(ttls ? ['TTL'] : [])]),
     rows: rowsOf(kvs, (kv) => withoutValue([...kvCells(kv, how), ...(ttls ? [ttlText(ttls.get(kv.lease))] : [])])),
     texts,
-  });
+  };
+  show({ ...listing, narrow: listing });
 }
 
 export const ttlText = (seconds: bigint | undefined): string =>

@@ -7,12 +7,12 @@ import { wrappingWidth } from '../../io/audience.ts';
 /** Prints a table. */
 export type Show = (listing: Listing<Cell>) => void;
 
-export function showTo(options: Pick<PrinterOptions, 'out' | 'columns' | 'lacksSize'>): Show {
+export function showTo(options: Pick<PrinterOptions, 'out' | 'columns' | 'lacksSize' | 'isAtShell'>): Show {
   const print = printTo(options.out);
   const columns = wrappingWidth(options);
   return (listing) =>
     print((sink) => {
-      for (const part of draw(listing, columns)) sink.text(part);
+      for (const part of draw(listing, columns, options.isAtShell)) sink.text(part);
     });
 }
 
