@@ -1,4 +1,5 @@
 /** Restores objects into the API servers of old Kubernetes releases, each with its own kubectl and etcd 3.3. */
+import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type EtcdRelease, findRelease } from '../../support/servers/binaries.ts';
 import { checkNamespaceComesBack } from '../../support/deleted-namespace.ts';
@@ -70,6 +71,17 @@ function suite(folder: string, minor: number, release: EtcdRelease): void {
   it.each(['snapshot', 'history'] as const)('the printed steps restore a deleted namespace from the %s', (source) =>
     checkNamespaceComesBack({ minor, etcdctl: 'etcdctl', run, finishJob: FINISH_JOB }, source),
   );
+
+  it("the manual's lines for an old kubectl restore one object", async () => {
+    const guide = readFileSync('docs/guides/kubernetes.md', 'utf8');
+    const [, lines = ''] = /Before Kubernetes 1\.21[^]*?```sh\n([^]*?)```/.exec(guide) ?? [];
+    const created = await run(`set -e; kubectl create namespace manual
+      kubectl create deployment web --image=web -n manual --dry-run -o json | kubectl apply -n manual -f -
+      etcdctl snapshot save monday.db; kubectl delete deployment web -n manual`);
+    expect(created).toMatchObject({ code: 0 });
+    expect(await run(`set -eo pipefail\n${lines.replaceAll('/shop/', '/manual/')}`)).toMatchObject({ code: 0 });
+    expect(await plane.kubectl('get deployment web -n manual -o json')).toContain('last-applied-configuration');
+  });
 
   it('objects of retired kinds and versions come back unchanged on the release that stored them', async () => {
     const list = JSON.stringify({ apiVersion: 'v1', kind: 'List', items: RETIRED });

@@ -186,7 +186,10 @@ function headerOf(database: Database): ResponseHeader {
 
 export const command = defineCommand({
   usage: '[options] <filename|data-dir> <key> [range_end]',
-  long: `Read a key or a range of keys from a snapshot or data directory, without a server.`,
+  long: `Read a key or a range of keys from a snapshot or data directory, without a server.
+
+The examples with kubectl are for Kubernetes 1.22 or later. Before 1.21, restore one object with a plain
+"kubectl create -f -". For a namespace of an old cluster, follow the steps that --manifest prints.`,
   examples: [
     'etcdutl snapshot get monday.db /app/ --prefix',
     pipeline(
