@@ -6,7 +6,7 @@ import { readEncryptionConfig } from '../command-parts/values/encryption-config.
 import { valueFlags } from '../command-parts/values/flags.ts';
 import { badArgs } from '../errors/errors.ts';
 import { ExitCode, interruptExitCode } from '../errors/exit-codes.ts';
-import { int64, string } from '../flags/index.ts';
+import { freeText, int64 } from '../flags/index.ts';
 import type { Io } from '../io/io.ts';
 import type { Run } from '../io/run.ts';
 import { callerFiles } from '../process/sudo.ts';
@@ -15,7 +15,7 @@ import type { Source } from './source.ts';
 
 /** The flags of `browse` and `snapshot browse`. */
 export const browserFlags = {
-  delimiter: string('/', 'separator between the levels of a key', { empty: 'meaningful' }),
+  delimiter: freeText('/', 'separator between the levels of a key', { empty: 'meaningful' }),
   ...prefixFlag,
   rev: int64(0n, 'browse the keys as of this revision, including those deleted since'),
   encryptionConfig: valueFlags.encryptionConfig,

@@ -8,7 +8,10 @@ import { keyBytes } from './ranges.ts';
 
 export const conditionFlags = {
   ifModRev: int64(0n, 'only if the key was last changed at this revision (0: does not exist); otherwise exit with 8'),
-  ifValue: singleString('only if the key has this value; otherwise exit with 8', { empty: 'meaningful' }),
+  ifValue: singleString('only if the key has this value; otherwise exit with 8', {
+    completes: 'nothing',
+    empty: 'meaningful',
+  }),
 } as const;
 
 /**

@@ -3,15 +3,15 @@ import { nodeFiles } from '../../base/files/node-files.ts';
 import { etcdctl, FileError, hint, type Message, warning } from '../../base/index.ts';
 import { backUpDataDir, dataDirPaths } from '../../offline/rescue/index.ts';
 import { commandError } from '../errors/errors.ts';
-import { bool, type FlagValues, string } from '../flags/index.ts';
+import { bool, filePath, type FlagValues } from '../flags/index.ts';
 import type { Run } from '../io/run.ts';
 import { orInterrupted } from './interruptible.ts';
 
 export const backupFlags = (copiesV3: boolean) => ({
-  dataDir: string('', "the member's data directory", { empty: 'meaningful' }),
-  walDir: string('', "the member's write-ahead log, if it is outside the data directory", { empty: 'meaningful' }),
-  backupDir: string('', 'the directory for the copy', { empty: 'meaningful' }),
-  backupWalDir: string('', "the directory for the copy's write-ahead log", { empty: 'meaningful' }),
+  dataDir: filePath("the member's data directory", { empty: 'meaningful' }),
+  walDir: filePath("the member's write-ahead log, if it is outside the data directory", { empty: 'meaningful' }),
+  backupDir: filePath('the directory for the copy', { empty: 'meaningful' }),
+  backupWalDir: filePath("the directory for the copy's write-ahead log", { empty: 'meaningful' }),
   withV3: bool(copiesV3, 'also copy the keys of the v3 API; the member must be stopped'),
 });
 

@@ -5,7 +5,7 @@ import type { Arguments } from '../program/command.ts';
 import { clusterAccess } from './cluster-access.ts';
 import type { Context } from '../program/context.ts';
 import { badArgs } from '../errors/errors.ts';
-import { int64, string } from '../flags/index.ts';
+import { freeText, int64, string } from '../flags/index.ts';
 import { type ProgressBar, progressBar } from '../io/progress.ts';
 
 export const consistencyFlag = {
@@ -38,7 +38,7 @@ export const groupFlags = {
     values: groupings,
     empty: 'invalid',
   }),
-  delimiter: string('/', 'separator between the levels of a key', { empty: 'meaningful' }),
+  delimiter: freeText('/', 'separator between the levels of a key', { empty: 'meaningful' }),
   rev: int64(0n, 'read the keys as of this revision'),
   ...consistencyFlag,
 } as const;

@@ -1,10 +1,10 @@
 /** `--min-free`, which every command takes that saves a snapshot. */
 import { badArgs } from '../errors/errors.ts';
-import { string } from '../flags/index.ts';
+import { freeText } from '../flags/index.ts';
 
 export const minFreeFlag = (condition = '') =>
   ({
-    minFree: string(
+    minFree: freeText(
       '',
       `${condition}leave room for this many more snapshots beyond etcd's reserve, such as 2x (0x: no reserve)`,
       { empty: 'ignored' },

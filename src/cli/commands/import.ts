@@ -235,9 +235,7 @@ another client is lost.`,
     exitCode: bool(false, 'with --dry-run: exit with 8 if keys would change'),
     prune: stringArray(
       'also delete the keys below this prefix that the input lacks, unless they have a lease; may be repeated',
-      {
-        empty: 'refused',
-      },
+      { completes: 'keys', empty: 'refused' },
     ),
     resume: bool(false, 'continue an interrupted import: skip keys that already have the same value'),
   },

@@ -25,7 +25,7 @@ import { type AnyCommand, defineCommand } from '../program/command.ts';
 import type { Context } from '../program/context.ts';
 import { badArgs, CliError, commandError } from '../errors/errors.ts';
 import { ExitCode, interruptExitCode } from '../errors/exit-codes.ts';
-import { bool, credentialFile, type FlagValues, int, singleString, string } from '../flags/index.ts';
+import { bool, credentialFile, filePath, type FlagValues, int, singleString } from '../flags/index.ts';
 import { exampleText } from '../io/adviser.ts';
 import type { ChildExit, ChildOptions } from '../io/io.ts';
 import { hasShell, prepareShell } from './sandbox-shell.ts';
@@ -33,8 +33,9 @@ import { hasShell, prepareShell } from './sandbox-shell.ts';
 const flags = {
   size: int(1, 'number of members'),
   port: int(0, 'port of the first member; the others use the next ones (0: any free ports)'),
-  dataDir: string('', 'directory to keep the data in (default: in memory)', { empty: 'ignored' }),
+  dataDir: filePath('directory to keep the data in (default: in memory)', { empty: 'ignored' }),
   data: singleString('start with the keys of this snapshot, data directory, or file that import reads', {
+    completes: 'files',
     empty: 'refused',
   }),
   ...mappingFlags('with --data: '),

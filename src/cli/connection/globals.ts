@@ -3,17 +3,19 @@ import {
   bool,
   credentialFile,
   duration,
+  filePath,
   type FlagSpec,
   type FlagValues,
+  freeText,
   int,
-  string,
   parseCsvLine,
+  string,
   stringSlice,
 } from '../flags/index.ts';
 
 /** A password is hidden as soon as it is read, so that no message and no suggested command can show it. */
 export const endpointList = (initial: string[], usage: string, empty: 'meaningful' | 'refused') => ({
-  ...stringSlice(initial, usage, { empty }),
+  ...stringSlice(initial, usage, { completes: 'nothing', empty }),
   parse: (text: string): readonly string[] => parseCsvLine(withoutSplitPasswords(text)).map(withoutPassword),
 });
 
@@ -28,24 +30,25 @@ export const connectionSpecs = {
   cacert: credentialFile('verify certificates of TLS-enabled secure servers using this CA bundle', {
     empty: 'refused',
   }),
-  authJwtToken: string('', 'JWT token used for authentication (--user and --password are then ignored)', {
+  authJwtToken: freeText('', 'JWT token used for authentication (--user and --password are then ignored)', {
     empty: 'meaningful',
   }),
-  user: string('', 'username[:password] for authentication (prompt if password is not supplied)', {
+  user: freeText('', 'username[:password] for authentication (prompt if password is not supplied)', {
     empty: 'meaningful',
   }),
-  password: string('', 'password for authentication (--user is then only the name)', { empty: 'meaningful' }),
-  discoverySrv: string('', 'domain name to query for SRV records describing cluster endpoints', {
+  password: freeText('', 'password for authentication (--user is then only the name)', { empty: 'meaningful' }),
+  discoverySrv: freeText('', 'domain name to query for SRV records describing cluster endpoints', {
     short: 'd',
     empty: 'meaningful',
   }),
-  discoverySrvName: string('', 'service name to query when using DNS discovery', { empty: 'meaningful' }),
-  kubePod: string('', 'connect through kubectl to this etcd pod: [NAMESPACE/]POD, or [NAMESPACE/]auto to find it', {
+  discoverySrvName: freeText('', 'service name to query when using DNS discovery', { empty: 'meaningful' }),
+  kubePod: freeText('', 'connect through kubectl to this etcd pod: [NAMESPACE/]POD, or [NAMESPACE/]auto to find it', {
     empty: 'invalid',
   }),
-  kubeContext: string('', "kubectl's context for --kube-pod", { empty: 'ignored' }),
+  kubeContext: freeText('', "kubectl's context for --kube-pod", { empty: 'ignored' }),
   kubeconfig: credentialFile("kubectl's configuration file for --kube-pod", { empty: 'ignored' }),
   metricsUrls: stringSlice([], 'URLs at which the members serve /metrics, if not at their client URLs', {
+    completes: 'nothing',
     empty: 'ignored',
   }),
 } as const;
@@ -53,8 +56,8 @@ export const connectionSpecs = {
 /** The global flags that take the connection from this node's own member. */
 export const localSpecs = {
   local: bool(false, "connect to this node's member, with the settings of its manifest, service or process"),
-  localMember: string('', 'the member that --local connects to, if the node has several', { empty: 'ignored' }),
-  localRoot: string('', "the folder with the node's files for --local, such as /host in kubectl debug", {
+  localMember: freeText('', 'the member that --local connects to, if the node has several', { empty: 'ignored' }),
+  localRoot: filePath("the folder with the node's files for --local, such as /host in kubectl debug", {
     empty: 'ignored',
   }),
 } as const;
@@ -90,6 +93,7 @@ export const globalFlags = {
   maxRequestBytes: int(0, 'largest request that is sent, in bytes (0 means 2097152)'),
   maxRecvBytes: int(0, 'largest response that is accepted, in bytes (0 means 2147483647)'),
   context: string('', 'connect with this context (see etcdctl context ls); "" uses no context', {
+    completes: 'contexts',
     empty: 'meaningful',
   }),
   yes: bool(false, 'answer yes to all confirmation prompts'),

@@ -16,6 +16,8 @@ export {
   type FlagSpec,
   type FlagSpecs,
   type FlagValues,
+  filePath,
+  freeText,
   int,
   int64,
   onlyOnce,

@@ -25,8 +25,8 @@ export interface FlagSpec<T> {
   readonly short?: string;
   /** Values that shell completion suggests. */
   readonly values?: readonly string[];
-  /** Names that shell completion looks up and suggests. */
-  readonly completes?: 'kinds' | 'leases';
+  /** What shell completion suggests instead of `values`. Every flag with a value has to declare one of the two. */
+  readonly completes?: 'contexts' | 'files' | 'keys' | 'kinds' | 'leases' | 'members' | 'namespaces' | 'nothing';
   /** The value of the flag if it is given without one (`true` for bool). If undefined, a value is required. */
   readonly noValueText?: string;
   /** Every flag in a command tree has to declare this, unless `parse` throws for an empty text. */
@@ -64,6 +64,8 @@ const spec = <T>(
   defaultText,
   usage,
   parse,
+  // Only the flag's author knows what a text stands for.
+  ...(!typeName.startsWith('string') && { completes: 'nothing' }),
   ...extra,
 });
 
@@ -74,6 +76,13 @@ export const bool = (value: boolean, usage: string, extra?: Extra): FlagSpec<boo
 
 export const string = (value: string, usage: string, extra?: Extra): FlagSpec<string> =>
   spec('string', value, value === '' ? '' : quote(value), usage, (text) => text, extra);
+
+/** A text for which the shell has nothing to suggest, such as a password or a new name. */
+export const freeText = (value: string, usage: string, extra?: Extra): FlagSpec<string> =>
+  string(value, usage, { completes: 'nothing', ...extra });
+
+export const filePath = (usage: string, extra?: Extra): FlagSpec<string> =>
+  string('', usage, { completes: 'files', ...extra });
 
 /** A flag that a user might repeat to mean both values. Taking the last value would silently drop the first. */
 export const singleString = (usage: string, extra?: Extra): FlagSpec<string> => ({
@@ -94,7 +103,7 @@ export const stringArray = (usage: string, extra?: Extra): FlagSpec<readonly str
 
 /** The path of a file that may hold a private key. */
 export const credentialFile = (usage: string, extra: Extra): FlagSpec<string> =>
-  spec('string', '', '', usage, withoutKeyText, extra);
+  spec('string', '', '', usage, withoutKeyText, { completes: 'files', ...extra });
 
 /** Go's int. Values outside the safe integer range of JavaScript are clamped. */
 export const int = (value: number, usage: string, extra?: Extra): FlagSpec<number> =>

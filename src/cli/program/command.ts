@@ -49,7 +49,7 @@ export type TargetFailure =
   | { readonly otherCluster: OtherCluster };
 
 /** The names that shell completion reads from the cluster. */
-export type ClusterNames = 'keys' | 'leases' | 'members' | 'roles' | 'users';
+export type ClusterNames = 'keys' | 'leases' | 'members' | 'namespaces' | 'roles' | 'users';
 
 /** The source of the completion candidates for a word. `kinds` means Kubernetes kinds. */
 export type CompletionSource = ClusterNames | 'contexts' | 'kinds' | { readonly words: readonly string[] };

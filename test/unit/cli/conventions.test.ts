@@ -58,6 +58,18 @@ it('a command that takes a prefix or a range of keys accepts --prefix', () => {
   expect(ranged.filter(([, { flags }]) => flags['prefix']?.typeName !== 'bool').map(([name]) => name)).toEqual([]);
 });
 
+it('every flag with a value declares its completion, with `values` or `completes`', () => {
+  const tables = [...commands].map(([name, { flags }]) => ({ name, flags }));
+  const undeclared = [...tables, ...tools.map(({ name, persistentFlags = {} }) => ({ name, flags: persistentFlags }))]
+    .flatMap(({ name, flags }) =>
+      Object.entries(flags).map(([key, spec]) => ({ ...spec, name: `${name} --${flagName(key)}` })),
+    )
+    .filter(
+      ({ typeName, values, completes }) => typeName !== 'bool' && values === undefined && completes === undefined,
+    );
+  expect(undeclared.map(({ name }) => name)).toEqual([]);
+});
+
 describe('a live command and its snapshot twin', () => {
   /** The flags that only the cluster command or only its snapshot twin has, by the reason for the difference. */
   const ONE_SIDED = {

@@ -1,12 +1,16 @@
 /** The `--upgrade-to` flag, which `doctor` and `inspect` share. */
 import { parseTarget, TARGETS } from '../../../ecosystem/upgrade/index.ts';
 import { badFeature } from '../../errors/errors.ts';
-import { string } from '../../flags/index.ts';
+import { freeText } from '../../flags/index.ts';
 
-export const upgradeToFlag = string('', 'list the steps of an upgrade to this etcd release, and check the next step', {
-  values: TARGETS,
-  empty: 'invalid',
-});
+export const upgradeToFlag = freeText(
+  '',
+  'list the steps of an upgrade to this etcd release, and check the next step',
+  {
+    values: TARGETS,
+    empty: 'invalid',
+  },
+);
 
 /** An empty value is refused: `--upgrade-to=$UNSET` in a script must not pass as a plain check. */
 export function upgradeTarget(text: string, isGiven: boolean): string | undefined {

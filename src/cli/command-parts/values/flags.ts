@@ -1,19 +1,22 @@
 import type { PrintedFlags } from '../../../base/index.ts';
 import type { Selection } from '../../../operations/objects/index.ts';
 import { badArgs } from '../../errors/errors.ts';
-import { bool, type FlagValues, singleString, string, stringSlice } from '../../flags/index.ts';
+import { bool, filePath, type FlagValues, freeText, singleString, stringSlice } from '../../flags/index.ts';
 
 /** The flags of all commands that print values. */
 export const valueFlags = {
   decode: bool(false, 'print values decoded: Kubernetes objects, JSON and text'),
-  encryptionConfig: string('', "file with the API server's EncryptionConfiguration, to decrypt encrypted values", {
+  encryptionConfig: filePath("file with the API server's EncryptionConfiguration, to decrypt encrypted values", {
     empty: 'ignored',
   }),
 } as const;
 
 /** The flags that narrow a command to some of Kubernetes' objects. */
 export const selectionFlags = {
-  namespace: singleString('only the Kubernetes objects of this namespace', { empty: 'invalid' }),
+  namespace: singleString('only the Kubernetes objects of this namespace', {
+    completes: 'namespaces',
+    empty: 'invalid',
+  }),
   kind: stringSlice([], 'only Kubernetes objects of these kinds, written as in kubectl get', {
     completes: 'kinds',
     empty: 'refused',
@@ -24,6 +27,7 @@ export const selectionFlags = {
 /** `selectionFlags` for the commands that otherwise need a key. */
 export const selectionFlagsForKey = {
   namespace: singleString('only the Kubernetes objects of this namespace; the key is then optional', {
+    completes: 'namespaces',
     empty: 'invalid',
   }),
   kind: stringSlice([], 'only Kubernetes objects of these kinds, written as in kubectl get; the key is then optional', {
@@ -38,7 +42,7 @@ export const objectFlags = {
   ...valueFlags,
   manifest: bool(false, 'print Kubernetes objects for kubectl create, or kubectl apply --server-side'),
   fieldManagers: bool(false, 'print a shell script that restores the field managers, to run after --manifest'),
-  kubernetesVersion: string(
+  kubernetesVersion: freeText(
     '',
     'the release of Kubernetes that gets the output of --manifest, such as 1.16 (default: the stored release)',
     {

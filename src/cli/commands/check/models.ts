@@ -1,5 +1,5 @@
 import { badFeature, validValues } from '../../errors/errors.ts';
-import { bool, type FlagValues, string } from '../../flags/index.ts';
+import { bool, type FlagValues, freeText, string } from '../../flags/index.ts';
 
 /** The size of a check's workload: the number of clients, and of threads if the machine has enough processors. */
 export interface Model {
@@ -41,7 +41,7 @@ export const checkFlags = (defaultPrefix: string) =>
       values: ['small', 'medium', 'large', 'xLarge'],
       empty: 'invalid',
     }),
-    prefix: string(defaultPrefix, 'prefix for the keys that the check writes; it must not contain any keys yet', {
+    prefix: freeText(defaultPrefix, 'prefix for the keys that the check writes; it must not contain any keys yet', {
       empty: 'meaningful',
     }),
     autoCompact: bool(false, 'compact the history when the check is done'),

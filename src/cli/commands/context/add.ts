@@ -21,7 +21,7 @@ import {
 } from '../../connection/index.ts';
 import { completed, ContextStore, loginOfVariables, readsLocal } from '../../connection/contexts/index.ts';
 import { badArgs } from '../../errors/errors.ts';
-import { bool, type FlagSpecs, type FlagValues, string } from '../../flags/index.ts';
+import { bool, type FlagSpecs, type FlagValues, freeText, string } from '../../flags/index.ts';
 import { discoverMembers, withOneCluster } from './discover.ts';
 import { fetchCertificates } from './fetch-certificates.ts';
 import { requireLastingPaths } from './lasting-paths.ts';
@@ -47,7 +47,7 @@ const flags = {
     false,
     "copy etcd's client certificate to this machine through kubectl, with a short-lived pod if necessary",
   ),
-  fetchImage: string(
+  fetchImage: freeText(
     '',
     'image for the pod of --fetch-certificates; it needs cat and sleep (default: an image on the node)',
     { empty: 'ignored' },

@@ -9,7 +9,7 @@ import {
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs } from '../../errors/errors.ts';
-import { bool, duration, string } from '../../flags/index.ts';
+import { bool, duration, filePath } from '../../flags/index.ts';
 import { minFreeFlag, percentFlag } from './flags.ts';
 import { clusterMembers, endpointsToVisit } from '../../command-parts/endpoint-targets.ts';
 import { lockFlags } from '../../command-parts/lock-flags.ts';
@@ -19,7 +19,7 @@ import { defragReport } from './report.ts';
 
 const flags = {
   cluster: bool(false, 'defragment every voting member, one after the other, the leader last'),
-  dataDir: string('', 'defragment this data directory of a stopped member, instead of running members', {
+  dataDir: filePath('defragment this data directory of a stopped member, instead of running members', {
     empty: 'meaningful',
   }),
   dryRun: bool(false, 'print what would be done'),

@@ -28,6 +28,7 @@ export const percentFlag = <Default extends number | undefined>(
   default: value,
   defaultText: value === undefined ? '' : `"${value}%"`,
   usage,
+  completes: 'nothing',
   parse: (text) => {
     const percent = parsePercent(text);
     if (percent === undefined) throw new Error('must be a percentage such as 80%');
@@ -41,5 +42,6 @@ export const minFreeFlag: FlagSpec<MinFree> = {
   defaultText: '',
   usage:
     'skip members with less free space than this: a size (100MiB), a percentage of the file (45%) or both (100MiB,45%)',
+  completes: 'nothing',
   parse: parseMinFree,
 };

@@ -7,7 +7,7 @@ import { defineCommand } from '../../program/command.ts';
 import { canAsk } from '../../io/confirm.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs } from '../../errors/errors.ts';
-import { bool, type FlagValues, string } from '../../flags/index.ts';
+import { bool, filePath, type FlagValues } from '../../flags/index.ts';
 import { conditionFlags, conditionOf } from '../../command-parts/conditions.ts';
 import { globFlag, patternOf } from '../../command-parts/glob.ts';
 import { typedRange } from '../../command-parts/ranges.ts';
@@ -60,7 +60,7 @@ const allFlags = {
   ...delFlags,
   ...globFlag,
   ...conditionFlags,
-  saveFirst: string('', 'first save and verify a snapshot in this file, and delete only if it has the present values', {
+  saveFirst: filePath('first save and verify a snapshot in this file, and delete only if it has the present values', {
     empty: 'refused',
     emptyError: '--save-first needs a filename',
   }),

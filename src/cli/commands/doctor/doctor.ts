@@ -25,7 +25,7 @@ import { defineCommand, type Arguments, type TargetFailure } from '../../program
 import type { Context } from '../../program/context.ts';
 import { badArgs, badFeature, CliError } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
-import { bool, flagName, string, stringSlice } from '../../flags/index.ts';
+import { bool, filePath, flagName, stringSlice } from '../../flags/index.ts';
 import { isDocument } from '../../connection/index.ts';
 import { statusLine } from '../../io/status-line.ts';
 import type { Report } from '../../printers/report.ts';
@@ -45,8 +45,7 @@ import { advice, askedFlags, warning } from '../../../base/index.ts';
 const flags = {
   hash: bool(false, "compare the members' data even where that is not cheap (reads each entire database)"),
   objects: bool(false, "check Kubernetes' objects and namespaces too (reads all their values)"),
-  encryptionConfig: string(
-    '',
+  encryptionConfig: filePath(
     "file with the API server's EncryptionConfiguration, to test its keys; implies --objects",
     { empty: 'ignored' },
   ),
@@ -57,6 +56,7 @@ const flags = {
     empty: 'ignored',
   }),
   log: stringSlice([], 'explain this log of etcd, or stdin for -; without --local, no cluster is contacted', {
+    completes: 'files',
     empty: 'refused',
     emptyError: '--log needs a file, or - for stdin',
     takesFurtherWords: true,

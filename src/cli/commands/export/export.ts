@@ -18,6 +18,7 @@ type Options = ExportOptions & { readonly values: ValueOptions; readonly other: 
 
 const compareFlags = {
   compareContext: singleString("instead of exporting, list the keys that differ in this context's cluster", {
+    completes: 'contexts',
     empty: 'refused',
   }),
   compareEndpoints: endpointList(

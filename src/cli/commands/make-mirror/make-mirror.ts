@@ -7,7 +7,7 @@ import { type ClientConfig, ClientError, type TlsFiles } from '../../../client/i
 import { createInspector, type Inspector } from '../../../operations/cluster/index.ts';
 import { type MirrorOptions, runMirror, SideError } from '../../../operations/mirror/index.ts';
 import { badArgs } from '../../errors/errors.ts';
-import { bool, credentialFile, type FlagValues, int64, string, uint } from '../../flags/index.ts';
+import { bool, credentialFile, filePath, type FlagValues, freeText, int64, string, uint } from '../../flags/index.ts';
 import type { Run } from '../../io/run.ts';
 import { spoolOptions } from '../../io/spooled-output.ts';
 import { defineCommand } from '../../program/command.ts';
@@ -67,10 +67,10 @@ const destinationFlags = {
     empty: 'refused',
   }),
   destInsecureTransport: bool(true, 'use plaintext for a destination without a scheme; false uses TLS'),
-  destUser: string('', 'destination username[:password] for authentication (prompt if password is not supplied)', {
+  destUser: freeText('', 'destination username[:password] for authentication (prompt if password is not supplied)', {
     empty: 'meaningful',
   }),
-  destPassword: string('', 'destination password for authentication (--dest-user is then only the name)', {
+  destPassword: freeText('', 'destination password for authentication (--dest-user is then only the name)', {
     empty: 'meaningful',
   }),
 } as const;
@@ -106,15 +106,15 @@ function tlsFiles({ destCert, destKey, destCacert, destInsecureTransport }: Dest
 }
 
 const flags = {
-  prefix: string('', 'mirror only the keys with this prefix', { empty: 'meaningful' }),
+  prefix: string('', 'mirror only the keys with this prefix', { completes: 'keys', empty: 'meaningful' }),
   rev: int64(0n, 'start at this revision; a revision above 1 skips the initial copy'),
   maxTxnOps: uint(128, 'maximum number of changes in one transaction at the destination (0: no limit)'),
-  destPrefix: string('', 'prefix that the keys have at the destination (the same as --prefix by default)', {
+  destPrefix: freeText('', 'prefix that the keys have at the destination (the same as --prefix by default)', {
     empty: 'meaningful',
   }),
   noDestPrefix: bool(false, 'mirror keys without their prefix'),
   once: bool(false, 'exit when all keys are copied, and print the number of changes'),
-  checkpoint: string('', 'file that records the last copied revision, so that the next run continues from there', {
+  checkpoint: filePath('file that records the last copied revision, so that the next run continues from there', {
     empty: 'ignored',
   }),
   resync: bool(

@@ -1,9 +1,9 @@
 import { hint } from '../../../base/index.ts';
 import { parsePeerUrls } from '../../../base/etcd/peer-urls.ts';
 import { badArgs } from '../../errors/errors.ts';
-import { string } from '../../flags/index.ts';
+import { freeText } from '../../flags/index.ts';
 
-export const peerUrlsFlag = string('', 'comma separated peer URLs of the member', { empty: 'invalid' });
+export const peerUrlsFlag = freeText('', 'comma separated peer URLs of the member', { empty: 'invalid' });
 
 /**
  * Splits and validates the value of `--peer-urls`.

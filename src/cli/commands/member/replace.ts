@@ -40,7 +40,7 @@ import { confirm } from '../../io/confirm.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs, CliError, commandError, SilentExit } from '../../errors/errors.ts';
 import { interruptExitCode } from '../../errors/exit-codes.ts';
-import { bool, duration, string } from '../../flags/index.ts';
+import { bool, duration, freeText } from '../../flags/index.ts';
 import {
   addedLine,
   addedText,
@@ -57,14 +57,14 @@ import { findSetup, type SettingKind, startSettingsAs } from './start-settings.t
 import type { ReplaceJson } from '../../printers/documents/maintenance.ts';
 
 const flags = {
-  peerUrls: string(
+  peerUrls: freeText(
     '',
     "peer URLs of the new member (default: the old member's URLs, if it is down and keeps its name)",
     {
       empty: 'refused',
     },
   ),
-  name: string('', "name of the new member (default: the old member's name, if that member is down)", {
+  name: freeText('', "name of the new member (default: the old member's name, if that member is down)", {
     empty: 'ignored',
   }),
   wait: duration('10m', 'how long to wait until the new member has started and caught up'),

@@ -5,7 +5,7 @@ import type { Init, PutRequest } from '../../../protocol/wire/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs, withDetails } from '../../errors/errors.ts';
-import { bool, type FlagValues, string } from '../../flags/index.ts';
+import { bool, filePath, type FlagValues, string } from '../../flags/index.ts';
 import { ttlFlag } from '../../flags/seconds.ts';
 import { decimalIdHint } from '../../command-parts/arguments.ts';
 import { conditionFlags, conditionOf } from '../../command-parts/conditions.ts';
@@ -144,8 +144,7 @@ If a value begins with a dash, as a certificate does, give it on stdin, or write
     ifAbsent: bool(false, 'only if the key does not exist; otherwise exit with 8'),
     ...conditionFlags,
     dryRun: bool(false, 'check the condition, but write nothing'),
-    encryptionConfig: string(
-      '',
+    encryptionConfig: filePath(
       'write an encrypted Kubernetes object only if this EncryptionConfiguration decrypts it',
       { empty: 'ignored' },
     ),

@@ -3,17 +3,20 @@ import { joinRevisions, parseRevisions, type Revisions, spanOf } from '../../../
 import type { Arguments } from '../../program/command.ts';
 import { checkSaveFirst, minFreeFlag } from '../../command-parts/min-free.ts';
 import { badArgs } from '../../errors/errors.ts';
-import { bool, type FlagSpec, type FlagValues, int64, singleString, string } from '../../flags/index.ts';
+import { bool, filePath, type FlagSpec, type FlagValues, int64, singleString, string } from '../../flags/index.ts';
 import { type TypedRange, typedRange } from '../../command-parts/ranges.ts';
 import { guardFlags } from '../../command-parts/guard-flags.ts';
 import { diffFlag } from '../../command-parts/planned-changes.ts';
 import { identityFlag } from '../../command-parts/lock-flags.ts';
+
+const leasePolicies = ['fail', 'skip', 'permanent'];
 
 const undoRev: FlagSpec<Revisions> = {
   typeName: 'revisions',
   default: [],
   defaultText: '',
   usage: 'revert only what these revisions changed, such as 7 or 7-9,12; without a key, this applies to all keys',
+  completes: 'nothing',
   parse: parseRevisions,
   join: joinRevisions,
 };
@@ -24,6 +27,7 @@ export const flags = {
   toRev: int64(0n, 'restore the keys as they were at this revision (with --from, a revision of the snapshot)'),
   undoRev,
   from: singleString("make the keys equal to those in this snapshot; with --undo-rev, use the snapshot's history", {
+    completes: 'files',
     empty: 'refused',
     emptyError: '--from needs a filename',
   }),
@@ -31,8 +35,7 @@ export const flags = {
     false,
     'with --from, accept a database or data directory, which has no digest, or a snapshot whose digest differs',
   ),
-  saveFirst: string(
-    '',
+  saveFirst: filePath(
     'first save and verify a snapshot in this file, and read the history there; a second run uses the file again',
     { empty: 'refused', emptyError: '--save-first needs a filename' },
   ),
@@ -46,7 +49,7 @@ export const flags = {
   expiredLeases: string(
     'fail',
     'what to do with keys whose lease is gone: fail (skip them, exit code 1), skip, or permanent (write without a lease)',
-    { empty: 'invalid' },
+    { values: leasePolicies, empty: 'invalid' },
   ),
   includeLocks: bool(false, 'also roll back the keys of locks and elections; two clients may then hold the same lock'),
   skipConflicts: bool(false, 'skip keys that other clients have modified, and continue with the rest'),
@@ -70,8 +73,7 @@ export function options(values: FlagValues<typeof flags>, { args, given }: Argum
   if (isUndo && spanOf(values.undoRev)[0] < 2n) throw badArgs('--undo-rev must be at least 2');
   checkSaveFirst(values);
   if (values.skipHashCheck && !given.has('from')) throw badArgs('--skip-hash-check needs --from');
-  if (!['fail', 'skip', 'permanent'].includes(values.expiredLeases))
-    throw badArgs('--expired-leases must be fail, skip or permanent');
+  if (!leasePolicies.includes(values.expiredLeases)) throw badArgs('--expired-leases must be fail, skip or permanent');
   if (args.length > 2 || (args.length === 0 && !isUndo))
     throw badArgs('rollback needs a key and an optional range_end');
   const [key = '', ...rangeEnd] = args;

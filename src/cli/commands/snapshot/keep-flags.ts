@@ -2,11 +2,11 @@
 import { hint, printable } from '../../../base/index.ts';
 import { parsePeriod, type Period, type Retention } from '../../../operations/backup/index.ts';
 import { badArgs } from '../../errors/errors.ts';
-import { type FlagValues, string, uint } from '../../flags/index.ts';
+import { type FlagValues, freeText, uint } from '../../flags/index.ts';
 
 export const keepFlags = {
   keepLast: uint(0, 'keep the newest N snapshots'),
-  keepWithin: string('', 'keep all snapshots of this time before the newest, such as 48h, 30d or 1y', {
+  keepWithin: freeText('', 'keep all snapshots of this time before the newest, such as 48h, 30d or 1y', {
     empty: 'refused',
   }),
   keepDaily: uint(0, 'keep one snapshot per day for N days'),

@@ -13,7 +13,7 @@ import { type AnyCommand, defineCommand, type Arguments } from '../../program/co
 import { consoleLog } from '../../io/console-log.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs, commandError } from '../../errors/errors.ts';
-import { bool, flagName, type FlagValues, string, stringSlice, uint64 } from '../../flags/index.ts';
+import { bool, filePath, flagName, type FlagValues, freeText, stringSlice, uint64 } from '../../flags/index.ts';
 import { progressBar } from '../../io/progress.ts';
 import { identityFlag, lockFlags } from '../../command-parts/lock-flags.ts';
 import { withSource } from '../../command-parts/snapshot-source.ts';
@@ -36,14 +36,14 @@ import { snapshotSource, withDamageHint } from '../../command-parts/snapshot-sou
 import { confirmMismatch, mismatchWarning } from './restore-target.ts';
 
 const flags = {
-  dataDir: string('', 'path to the data directory (default: <name>.etcd)', { empty: 'meaningful' }),
-  walDir: string('', 'path to the WAL directory (default: within the data directory)', { empty: 'meaningful' }),
-  initialCluster: string('default=http://localhost:2380', 'all members of the new cluster', { empty: 'meaningful' }),
-  initialClusterToken: string('etcd-cluster', 'token of the new cluster', { empty: 'meaningful' }),
-  initialAdvertisePeerUrls: string('http://localhost:2380', 'peer URLs of this member, comma separated', {
+  dataDir: filePath('path to the data directory (default: <name>.etcd)', { empty: 'meaningful' }),
+  walDir: filePath('path to the WAL directory (default: within the data directory)', { empty: 'meaningful' }),
+  initialCluster: freeText('default=http://localhost:2380', 'all members of the new cluster', { empty: 'meaningful' }),
+  initialClusterToken: freeText('etcd-cluster', 'token of the new cluster', { empty: 'meaningful' }),
+  initialAdvertisePeerUrls: freeText('http://localhost:2380', 'peer URLs of this member, comma separated', {
     empty: 'meaningful',
   }),
-  name: string('default', 'name of this member', { empty: 'meaningful' }),
+  name: freeText('default', 'name of this member', { empty: 'meaningful' }),
   skipHashCheck: bool(false, 'accept a file without its hash, such as a database copied from a data directory'),
   initialMemoryMapSize: uint64(0n, 'ignored, because this tool does not map the database into memory'),
   bumpRevision: uint64(
@@ -51,14 +51,14 @@ const flags = {
     'amount to add to the latest revision (default with --as: 1000000000, or a multiple of it that exceeds the revision of the old member)',
   ),
   markCompacted: bool(false, 'mark the latest revision as compacted (needed with --bump-revision; default with --as)'),
-  as: string('', 'restore the member with this name, keeping the member list of the snapshot', {
+  as: freeText('', 'restore the member with this name, keeping the member list of the snapshot', {
     empty: 'refused',
     emptyError: '--as needs the name of a member',
   }),
   peer: stringSlice(
     [],
     'with --as: NAME=URL for a member that is new or has another peer URL, or NAME= to leave a member out',
-    { empty: 'ignored' },
+    { completes: 'nothing', empty: 'ignored' },
   ),
   replace: bool(false, 'with --as: rename an existing data directory to <dir>.old-<time>'),
   ...identityFlag,

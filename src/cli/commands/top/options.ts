@@ -8,7 +8,17 @@ import { keyFileFlags } from '../../command-parts/lock-flags.ts';
 import { allowsStale, keyBytes } from '../../command-parts/ranges.ts';
 import { selectionFlags, selectionOf, valueFlags } from '../../command-parts/values/flags.ts';
 import { badArgs } from '../../errors/errors.ts';
-import { duration, flagName, type FlagValues, int64, string, stringSlice, uint } from '../../flags/index.ts';
+import {
+  duration,
+  filePath,
+  flagName,
+  type FlagValues,
+  freeText,
+  int64,
+  string,
+  stringSlice,
+  uint,
+} from '../../flags/index.ts';
 import type { Arguments } from '../../program/command.ts';
 
 const ranks = ['size', 'versions', 'writes', 'written-bytes'] as const;
@@ -24,7 +34,7 @@ const writeFlags = {
   for: duration('0s', 'count the writes during this time from now, instead of the writes in the history'),
   rev: int64(0n, 'count the writes from this revision on'),
   depth: uint(0, 'count writes by prefixes with this many levels below the argument (0: up to the last delimiter)'),
-  delimiter: string('/', 'separator between the levels of a key, to count writes by prefix', { empty: 'meaningful' }),
+  delimiter: freeText('/', 'separator between the levels of a key, to count writes by prefix', { empty: 'meaningful' }),
   encryptionConfig: valueFlags.encryptionConfig,
 } as const;
 
@@ -34,7 +44,7 @@ export const flags = {
     empty: 'invalid',
   }),
   limit: uint(10, 'number of rows to show'),
-  snapshot: string('', 'read this snapshot or data directory instead of the cluster', {
+  snapshot: filePath('read this snapshot or data directory instead of the cluster', {
     empty: 'refused',
     emptyError: '--snapshot needs a filename',
   }),

@@ -1,13 +1,13 @@
 import { defineCommand } from '../../program/command.ts';
 import { badArgs } from '../../errors/errors.ts';
-import { bool, type FlagValues, string } from '../../flags/index.ts';
+import { bool, type FlagValues, freeText } from '../../flags/index.ts';
 import { only } from '../../command-parts/arguments.ts';
 import { checkedPassword } from '../../command-parts/root-password.ts';
 import { type NewPassword, passwordFromStdin } from './password.ts';
 
 const flags = {
   interactive: bool(true, 'ask for the password on the terminal; false reads it from stdin'),
-  newUserPassword: string('', 'the password of the new user', { empty: 'meaningful' }),
+  newUserPassword: freeText('', 'the password of the new user', { empty: 'meaningful' }),
   noPassword: bool(false, 'make a user without a password (for certificate authentication)'),
 } as const;
 

@@ -2,7 +2,7 @@ import { nodeFiles } from '../../../base/files/node-files.ts';
 import { etcdutl, hint, warning } from '../../../base/index.ts';
 import { findCustomV2Content } from '../../../offline/rescue/index.ts';
 import { commandError } from '../../errors/errors.ts';
-import { string } from '../../flags/index.ts';
+import { filePath } from '../../flags/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import { walDirFlag } from './rescue.ts';
 import { requireFlags } from './usage-errors.ts';
@@ -17,7 +17,7 @@ export const command = defineCommand({
 'etcdutl inspect --upgrade-to=3.6' checks more, and suggests fixes.`,
   examples: ['etcdutl check v2store --data-dir=/var/lib/etcd'],
   flags: {
-    dataDir: string('', 'path to the data directory of a member', { empty: 'meaningful' }),
+    dataDir: filePath('path to the data directory of a member', { empty: 'meaningful' }),
     walDir: { ...walDirFlag, empty: 'meaningful' },
   },
   offline: true,

@@ -6,7 +6,7 @@ import { thisMachine } from '../../../offline/snapshot/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
-import { bool, string } from '../../flags/index.ts';
+import { bool, freeText } from '../../flags/index.ts';
 import type { Report } from '../../printers/report.ts';
 import { jsonObject } from '../../printers/shapes/struct.ts';
 import { only } from '../../command-parts/arguments.ts';
@@ -17,7 +17,7 @@ import type { CompactJson } from '../../printers/documents/rescue.ts';
 const flags = {
   walDir: walDirFlag,
   dryRun: bool(false, 'print what would be done, and change nothing'),
-  quotaBackendBytes: string('', "etcd's quota, such as 2GiB: exit with 1 if the current keys alone fill the quota", {
+  quotaBackendBytes: freeText('', "etcd's quota, such as 2GiB: exit with 1 if the current keys alone fill the quota", {
     empty: 'ignored',
   }),
   force: bool(false, 'continue even if the database cannot be locked, although a running etcd may then go unnoticed'),

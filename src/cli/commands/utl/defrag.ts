@@ -1,11 +1,11 @@
 import { defineCommand } from '../../program/command.ts';
-import { string } from '../../flags/index.ts';
+import { filePath } from '../../flags/index.ts';
 import { lockFlags } from '../../command-parts/lock-flags.ts';
 import { defragDataDir } from './defrag-data-dir.ts';
 import { requireFlags } from './usage-errors.ts';
 
 const flags = {
-  dataDir: string('', 'path to the data directory of a member that is not running', { empty: 'meaningful' }),
+  dataDir: filePath('path to the data directory of a member that is not running', { empty: 'meaningful' }),
   ...lockFlags,
 } as const;
 

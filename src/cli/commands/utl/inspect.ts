@@ -22,13 +22,14 @@ With --upgrade-to, it is 0 only if the next step of the upgrade has no obstacle 
   ],
   flags: {
     walDir: stringSlice([], 'directory of the write-ahead log, if it is elsewhere; one for each data directory', {
+      completes: 'files',
       empty: 'ignored',
     }),
     upgradeTo: upgradeToFlag,
     definition: stringSlice(
       [],
       "with --upgrade-to: the member's manifest, unit, environment or configuration file; one for each data directory",
-      { empty: 'ignored' },
+      { completes: 'files', empty: 'ignored' },
     ),
     ...lockFlags,
   },

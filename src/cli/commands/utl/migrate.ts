@@ -2,14 +2,14 @@ import { migrate, parseTargetVersion, SnapshotError } from '../../../offline/sna
 import { defineCommand } from '../../program/command.ts';
 import { consoleLog } from '../../io/console-log.ts';
 import { badArgs } from '../../errors/errors.ts';
-import { bool, string } from '../../flags/index.ts';
+import { bool, filePath, freeText } from '../../flags/index.ts';
 import { lockFlags, lockTimeoutMs } from '../../command-parts/lock-flags.ts';
 import { withDamageHint } from '../../command-parts/snapshot-source.ts';
 import { requireFlags } from './usage-errors.ts';
 
 const flags = {
-  dataDir: string('', 'path to the data directory of a member that is not running', { empty: 'meaningful' }),
-  targetVersion: string('', 'version of etcd to migrate to, such as 3.6', { empty: 'invalid' }),
+  dataDir: filePath('path to the data directory of a member that is not running', { empty: 'meaningful' }),
+  targetVersion: freeText('', 'version of etcd to migrate to, such as 3.6', { empty: 'invalid' }),
   force: bool(false, 'set the version even where the migration is not safe'),
   ...lockFlags,
 } as const;

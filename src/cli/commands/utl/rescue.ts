@@ -1,12 +1,12 @@
 import { lockFile } from '../../../base/files/file-lock.ts';
 import { nodeFiles } from '../../../base/files/node-files.ts';
 import type { RescueDependencies } from '../../../offline/rescue/index.ts';
-import { string } from '../../flags/index.ts';
+import { filePath } from '../../flags/index.ts';
 import type { Run } from '../../io/run.ts';
 import { statusLine } from '../../io/status-line.ts';
 import { orInterrupted } from '../../command-parts/interruptible.ts';
 
-export const walDirFlag = string('', 'directory of the write-ahead log, if it is not in the data directory', {
+export const walDirFlag = filePath('directory of the write-ahead log, if it is not in the data directory', {
   empty: 'ignored',
 });
 

@@ -4,7 +4,7 @@ import { withUnpacked } from '../../../offline/snapshot/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
-import { bool, int64, string } from '../../flags/index.ts';
+import { bool, filePath, int64 } from '../../flags/index.ts';
 import { callerFiles } from '../../process/sudo.ts';
 import { salvageReport } from './reports.ts';
 import { only } from '../../command-parts/arguments.ts';
@@ -13,9 +13,9 @@ import { temporarySpace } from '../../io/spooled-output.ts';
 import { walDirFlag, withProgress } from './rescue.ts';
 
 const flags = {
-  output: string('', 'snapshot file to create (required)', { empty: 'invalid' }),
+  output: filePath('snapshot file to create (required)', { empty: 'invalid' }),
   walDir: walDirFlag,
-  base: string('', 'older snapshot of the same cluster, to which the log is applied', { empty: 'ignored' }),
+  base: filePath('older snapshot of the same cluster, to which the log is applied', { empty: 'ignored' }),
   toRev: int64(0n, 'stop at this revision'),
   allEntries: bool(false, 'also apply entries that follow a gap in the log, and entries that may be uncommitted'),
   disableAuth: bool(false, 'turn authentication off in the snapshot'),

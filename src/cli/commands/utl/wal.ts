@@ -2,7 +2,7 @@ import { prefixRange } from '../../../base/index.ts';
 import { type ListedEntry, listEntries } from '../../../offline/rescue/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import { badArgs, commandError } from '../../errors/errors.ts';
-import { bool, string, uint64 } from '../../flags/index.ts';
+import { bool, freeText, uint64 } from '../../flags/index.ts';
 import { entriesReport } from './reports.ts';
 import { only } from '../../command-parts/arguments.ts';
 import { keyBytes } from '../../command-parts/ranges.ts';
@@ -10,7 +10,7 @@ import { realFiles, walDirFlag } from './rescue.ts';
 
 const flags = {
   walDir: walDirFlag,
-  key: string('', 'list only the entries that write, delete or compare this key', { empty: 'meaningful' }),
+  key: freeText('', 'list only the entries that write, delete or compare this key', { empty: 'meaningful' }),
   prefix: bool(false, 'treat --key as a prefix'),
   fromIndex: uint64(0n, 'first index to list'),
   toIndex: uint64(0n, 'last index to list (0: the end of the log)'),

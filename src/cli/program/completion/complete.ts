@@ -4,7 +4,6 @@ import type { CommandNode } from '../command-node.ts';
 import type { CompletionSource } from '../command.ts';
 import type { Candidate, CommandLine } from './names.ts';
 import { type FlagSpec, type FlagSpecs, flagName, scanFlags } from '../../flags/index.ts';
-import { globalFlags } from '../../connection/index.ts';
 import { METRICS_FORMAT } from '../../printers/printer.ts';
 import { ExitCode } from '../../errors/exit-codes.ts';
 import type { Io } from '../../io/io.ts';
@@ -76,11 +75,14 @@ async function completionOf(
   if (flag !== undefined) {
     const value = isJoined ? typed.slice(typed.indexOf('=') + 1) : typed;
     // In a list such as `pods,dep`, only the last item is completed.
-    const earlier = flag.join === undefined ? '' : value.slice(0, value.lastIndexOf(',') + 1);
-    const source = flag === globalFlags.context ? 'contexts' : flag.completes;
+    const earlier = flag.typeName === 'strings' ? value.slice(0, value.lastIndexOf(',') + 1) : '';
+    const source = flag.completes;
+    if (source === 'files') return nothing;
+    // The names in a cluster say nothing about a file.
+    const isOfFile = leaf?.offline === true && (source === 'keys' || source === 'namespaces');
     const ownFormats = flag === known['writeOut'] && leaf?.metrics !== undefined ? [METRICS_FORMAT] : [];
     const values =
-      source === undefined
+      source === undefined || source === 'nothing' || isOfFile
         ? [...(flag.values ?? []), ...ownFormats].map((word) => ({ word }))
         : await lookUp(source, {
             tool,
@@ -88,7 +90,8 @@ async function completionOf(
             typed: value.slice(earlier.length),
           });
     const candidates = values.map(({ word }) => ({ word: earlier + word }));
-    return { candidates, directive: flag.completes === undefined ? 'Default' : 'NoFileComp' };
+    // For a fixed list of values, cobra gives the default directive too.
+    return source === undefined ? { candidates, directive: 'Default' } : withoutFiles(source, candidates);
   }
   if (typed.startsWith('-')) return { candidates: flagCandidates(shown, before, typed), directive: 'NoFileComp' };
   if (command.children !== undefined) return { candidates: children(command, typed), directive: 'NoFileComp' };
@@ -101,6 +104,10 @@ async function completionOf(
     return { candidates: [...commands, ...candidates], directive: 'NoFileComp' };
   }
   if (source === undefined || (source === 'keys' && candidates.length === 0)) return nothing;
+  return withoutFiles(source, candidates);
+}
+
+function withoutFiles(source: CompletionSource | 'nothing', candidates: readonly Candidate[]): Completion {
   const hasPrefix = source === 'keys' && candidates.some(({ word }) => word.endsWith('/'));
   return { candidates, directive: hasPrefix ? 'NoSpace, ShellCompDirectiveNoFileComp' : 'NoFileComp' };
 }
@@ -153,11 +160,11 @@ function flagAwaitingValue(
 
 function flagCandidates(shown: FlagSpecs, before: readonly string[], typed: string): Candidate[] {
   const list: Candidate[] = [];
-  for (const [key, { usage, short }] of Object.entries(shown).sort(([a], [b]) =>
+  for (const [key, { usage, short, typeName }] of Object.entries(shown).sort(([a], [b]) =>
     flagName(a) < flagName(b) ? -1 : 1,
   )) {
     const isGiven = before.some((word) => word === `--${flagName(key)}` || word.startsWith(`--${flagName(key)}=`));
-    if (isGiven) continue;
+    if (isGiven && typeName !== 'stringArray') continue;
     list.push({ word: `--${flagName(key)}`, about: usage });
     if (short !== undefined) list.push({ word: `-${short}`, about: usage });
   }

@@ -113,6 +113,14 @@ const readers: Readonly<Record<ClusterNames, Reader>> = {
         : { word: hex(ID), about: printable(name || 'unstarted') },
     );
   },
+  async namespaces(client, typed, signal) {
+    const { registryRoots } = await import('../../../ecosystem/kubernetes/index.ts');
+    const folders = registryRoots.map((root) => `${root}namespaces/`);
+    const lists = folders.map(async (folder) =>
+      (await readers.keys(client, folder + typed, signal)).map(({ word }) => ({ word: word.slice(folder.length) })),
+    );
+    return (await Promise.all(lists)).flat();
+  },
   leases: async ({ lease }, _typed, signal) =>
     (await lease.leaseLeases({ signal })).leases.map(({ ID }) => ({ word: hex16(ID) })),
   roles: async ({ auth }, _typed, signal) => (await auth.roleList({ signal })).roles.map((word) => ({ word })),

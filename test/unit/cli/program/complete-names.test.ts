@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { runCli } from '../../../support/cli.ts';
+import { fakeClient } from '../../../support/fakes/fake-client.ts';
 import { KeyStore } from '../../../support/fakes/key-store.ts';
 import { Home } from '../../../support/home.ts';
 
@@ -48,4 +49,27 @@ it.each([
 ])('under %s, Tab asks %s', async (definition, endpoints) => {
   const env = { COMP_COMMAND_TEXT: `${definition}\netcdctl`, HOST: OWN, ETCDCTL_ENDPOINTS: OTHER };
   expect(await askedBy('', env)).toBe(endpoints);
+});
+
+const completed = async (line: string, client: Parameters<typeof runCli>[1]): Promise<string> =>
+  (await runCli(['__completeNoDesc', ...line.split(' ')], client, { env: { TEST_COMPLETION_TIMEOUT_MS: '60000' } }))
+    .out;
+
+it.each(['endpoint health --quorum --without=m', 'endpoint health --without=m2 --without=', 'move-leader --from '])(
+  'Tab after "%s" offers the members',
+  async (line) => {
+    const client = fakeClient({ cluster: { memberList: { members: [{ ID: 1n, name: 'm1' }] } } });
+    expect(await completed(line, client)).toBe('m1\n:4\n');
+  },
+);
+
+it.each([
+  ['import file --prune=/re', '/registry/\n:6\n'],
+  ['get --namespace s', 'shop\n:4\n'],
+  ['snapshot get file --namespace ', ':4\n'],
+  ['get --limit ', ':4\n'],
+  ['rollback --from=', ':0\n'],
+])('Tab after "%s" answers %j', async (line, answer) => {
+  const store = new KeyStore({ '/registry/namespaces/default': '', '/registry/namespaces/shop': '' });
+  expect(await completed(line, store.client)).toBe(answer);
 });

@@ -202,7 +202,7 @@ describe('context ls, show, use and rm', () => {
   it.each([
     [['context', 'use', 'd'], 'dev\n:4\n'],
     [['context', 'rm', ''], 'dev\nold\nprod\n:4\n'],
-    [['get', '--context', ''], 'dev\nold\nprod\n:0\n'],
+    [['get', '--context', ''], 'dev\nold\nprod\n:4\n'],
   ])('completion offers context names after %j', async (words, out) => {
     expect(await runCli(['__completeNoDesc', ...words], undefined, { env: home.env })).toMatchObject({ out });
     expect((await runCli(['__completeNoDesc', ...words], undefined)).out).toMatch(/^:[04]\n$/);
