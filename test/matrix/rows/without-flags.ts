@@ -43,6 +43,8 @@ export const FLAGS_WITHOUT_ROW: Readonly<Record<string, readonly string[]>> = {
       'cp, import, make-mirror, mv, rollback',
       'allow-partial-names allow-volume-deletion allow-terminating allow-unreadable',
     ),
+  'lifts a guard that only the content of the keys raises; test/unit/cli/commands/edits/object-guards.test.ts has the guard':
+    of('cp, import, make-mirror, mv', 'allow-misplaced'),
   'leaves out steps of a row, or moves a threshold': [
     ...of('alarm resolve, defrag', 'max-usage'),
     ...of('doctor', 'strict skip'),
