@@ -15,6 +15,7 @@ import { type Gap, LAG_LIMITS, lags, revisionGaps, revisionOf } from '../evidenc
 import { isSameSubject, memberName } from '../evidence/subject.ts';
 import { isLocalhost } from '../evidence/urls.ts';
 import { bare, type Fix, inline, onHost, phrase } from '../fix.ts';
+import { filterAsync, listSome } from '../lists.ts';
 
 const saveEach = (): Fix =>
   phrase`save a snapshot of each member with ${inline(etcdctl`snapshot save FILE --only-endpoints=URL`)}`;
@@ -22,13 +23,19 @@ const saveEach = (): Fix =>
 /** A member that differs is replaced only if a majority of all voters is known to agree. */
 async function differentData(facts: Facts, { groups }: HashDifference, text: string): Promise<Detection> {
   const states = await answeringStates(facts);
-  const [agreeing = [], ...rest] = groups.map((group) =>
+  const [equal = [], ...rest] = groups.map((group) =>
     states.filter((state) => group.some(({ member }) => member.ID === state.member.ID)),
   );
   // If several members differ, the member with the most writes decides whether the majority can be trusted.
   const [odd, ...more] = rest.flat().toSorted((a, b) => Number(revisionOf(b.status) - revisionOf(a.status)));
-  const [sound] = agreeing;
   const access = await listAccess(facts);
+  // Members whose logs were deleted drop the same entries. So they agree, and the member that differs has those writes.
+  const dropping = await filterAsync(
+    equal,
+    async (each) => access.hasQuorum && !(await facts.probes.appliesEntries(each)),
+  );
+  const agreeing = equal.filter((each) => !dropping.includes(each));
+  const [sound] = agreeing;
   const isMajority = isSoundMajority(
     facts.members,
     agreeing.map(({ member }) => member),
@@ -36,7 +43,8 @@ async function differentData(facts: Facts, { groups }: HashDifference, text: str
   const restore = phrase`restore it on all members: ${bare(etcdctl`help recovery`)}`;
   if (odd === undefined || sound === undefined || !access.hasQuorum || !isMajority) {
     const fix = phrase`${saveEach()}, and remove no member, because no majority is known to have the right data. Choose the right snapshot, and ${restore}`;
-    return { text, fix };
+    const names = listSome(dropping.map(({ member }) => memberName(member)));
+    return { text: names ? `${text}. ${names} did not apply a new entry, as after a log was deleted` : text, fix };
   }
   const hasAlarm = (await activeAlarms(facts)).some(({ alarm }) => alarm === 'CORRUPT');
   const again = more.length > 0 || hasAlarm ? ', and run doctor again afterwards' : '';

@@ -5,7 +5,13 @@
 import { sleep } from '../../../base/index.ts';
 import { ClientError, failedWith } from '../../../client/index.ts';
 import type { Sample } from '../../../client/inspect/index.ts';
-import { type AnsweringMember, findMetrics, type MetricsDependencies, requestFailure } from '../../cluster/index.ts';
+import {
+  type AnsweringMember,
+  findMetrics,
+  type MetricsDependencies,
+  readAlarms,
+  requestFailure,
+} from '../../cluster/index.ts';
 import { explainGrowth } from '../../growth/index.ts';
 import { memoize } from '../memoize.ts';
 
@@ -39,6 +45,9 @@ export function createProbes(deps: MetricsDependencies) {
       const answer = await client.kv.range(request, access.freshBounds()).catch(requestFailure);
       return answer instanceof ClientError && failedWith(answer, 'invalid-token');
     },
+    /** Whether the member answers a request that goes through the log. The request for the alarms changes nothing. */
+    appliesEntries: async ({ client }: AnsweringMember) =>
+      (await readAlarms(client, access.freshBounds())) !== undefined,
     growth: oncePerMember((state, samples: readonly Sample[], sparesWrites: boolean) =>
       explainGrowth(deps, state, samples, new Date(), sparesWrites),
     ),

@@ -66,6 +66,7 @@ export const probesOf = (changes: Partial<Facts['probes']> = {}): Facts['probes'
   laterMetrics: async () => undefined,
   pausedShare: async () => 0,
   refusesToken: async () => false,
+  appliesEntries: async () => true,
   growth: async () => ({
     holds: 'keys',
     compaction: { revision: 500n, runs: 9, isAutomatic: true },

@@ -243,6 +243,13 @@ describe('the comparison of the data', () => {
     ]);
   });
 
+  it('doctor replaces no member if the members that agree drop the entries of the log', async () => {
+    const cluster = new SimulatedCluster().set({ revision: 3n }, 1).set({ before: { alarm: () => timeout() } }, 2, 3);
+    const [, finding, fix] = await doctor(cluster, { checks: ['hash'] });
+    expect(finding).toMatch(/^fail data-differ .*\. m2, m3 did not apply a new entry, as after a log was deleted$/);
+    expect(fix).toMatch(/remove no member.*help recovery$/);
+  });
+
   it('doctor accepts a member that is behind but catches up', async () => {
     const cluster = new SimulatedCluster().set({ revision: 49n }, 3).set({ status: { raftAppliedIndex: 8999n } }, 3);
     setTimeout(() => cluster.set({ revision: 50n }), 250);
