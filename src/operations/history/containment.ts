@@ -24,6 +24,8 @@ export interface Containment {
   readonly answer: 'contains' | 'lacks' | 'not-contradicted';
   /** Set if one side is known to have all writes of the other side, and more. */
   readonly ahead?: 'member' | 'cluster' | undefined;
+  /** Whether permanent keys of the member are gone, and a compaction hides whether they were deleted or never arrived. */
+  readonly hasKeysGone?: boolean | undefined;
   /** The member of the cluster that was read. */
   readonly endpoint: string;
   readonly status: MemberStatus;
@@ -63,8 +65,10 @@ export async function measureContainment(
   );
   // A compaction that the cluster lacks has removed no key, and etcd does not tell its compacted revision.
   const counters = { revision, index, term, compacted: position.compacted, precision: 'exact' } as const;
-  if (writes !== 'differ' && index >= commit && canCountersFollow(position, counters))
-    return { ...source, answer: writes === 'shared' && isWhole && !hasOtherData ? 'contains' : 'not-contradicted' };
+  if (writes !== 'differ' && index >= commit && canCountersFollow(position, counters)) {
+    const answer = writes === 'shared' && isWhole && !hasOtherData ? 'contains' : 'not-contradicted';
+    return { ...source, answer, hasKeysGone: writes === 'gone' };
+  }
   const isKnown = writes === 'shared' && revision !== position.revision;
   const ahead = revision < position.revision ? 'member' : isWhole && !hasOtherData ? 'cluster' : undefined;
   return { ...source, answer: 'lacks', ahead: isKnown ? ahead : undefined };
@@ -107,7 +111,7 @@ async function compareWrites(
   history: StoredHistory,
   revision: bigint,
   dbSize: bigint,
-): Promise<'shared' | 'differ' | 'hidden'> {
+): Promise<'shared' | 'differ' | 'hidden' | 'gone'> {
   const sample = history.sampleAt(revision);
   if (sample.length === 0) return revision === 1n ? 'shared' : 'hidden';
   try {
@@ -119,7 +123,8 @@ async function compareWrites(
   if (present.some((each) => isContradicted(each, revision)) || hasLostAllKeys(present)) return 'differ';
   const isLatest = history.isWhole && revision === history.position?.revision;
   const older = isLatest ? await keysCreatedUntil(read, sample, revision, dbSize) : [];
-  return older.some((pair) => history.createRevisionOf(pair.key) !== pair.create_revision) ? 'differ' : 'hidden';
+  if (older.some((pair) => history.createRevisionOf(pair.key) !== pair.create_revision)) return 'differ';
+  return present.some(({ pair, theirs }) => pair?.lease === 0n && theirs === undefined) ? 'gone' : 'hidden';
 }
 
 interface Compared extends KeyState {

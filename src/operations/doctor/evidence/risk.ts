@@ -80,11 +80,20 @@ function isKnownToCluster({ stored, other, entry }: Situation & { readonly entry
   return stored?.kind === 'member' ? stored.clusterId === other?.clusterId && (!entry || isListed) : isListed;
 }
 
+/** `--force-new-cluster` keeps a single member, and a member that comes back gets a new ID. So two old IDs rule it out. */
+function mayBeDropped({ stored, storedList, other }: Situation): boolean {
+  const isListed = (id: bigint): boolean => other?.members.some(({ ID }) => ID === id) === true;
+  const kept = storedList?.members.filter(({ ID }) => isListed(ID)) ?? [];
+  return stored?.kind === 'member' && !isListed(stored.memberId) && kept.length < 2;
+}
+
 /** The risk of going on without the data of the node's member, which serves no clients. */
 export async function riskOfFiles(facts: Facts, situation: Situation): Promise<Risk> {
   const [history, { node, other }] = [await localHistory(facts), situation];
   if (history.answer === 'no-data' || history.answer === 'contains') return NONE;
-  if (history.answer === 'not-contradicted' && isKnownToCluster(situation)) return { kind: 'not-compared' };
+  // A removal needs a quorum, which has all committed writes. The member that `--force-new-cluster` keeps may lack some.
+  const isUnopposed = history.answer === 'not-contradicted' && !(history.hasKeysGone && mayBeDropped(situation));
+  if (isUnopposed && isKnownToCluster(situation)) return { kind: 'not-compared' };
   const { position, keyCount } = history;
   const files = { dataDir: node.data?.path ?? 'DATA-DIR', walDir: node.data?.walDir };
   const here = { ...files, ...(position && { revision: position.revision, index: position.index, keyCount }) };

@@ -104,6 +104,21 @@ it.each([
   expect(outcomes).toEqual(expected);
 });
 
+const addedAgain = memberOf(3, { ID: 33n });
+
+it.each([
+  ['two of its peers remain', three.slice(1), true, 'kept aside'],
+  ['one peer remains, as after --force-new-cluster', [memberOf(2)], true, 'choice'],
+  ['one peer remains, and the other was added again', [memberOf(2), addedAgain], true, 'choice'],
+  ['one peer remains, and has all its keys', [memberOf(2), addedAgain], false, 'kept aside'],
+])('after a compaction, the fix for a removed member if %s', async (_, members, hasKeysGone, expected) => {
+  const containment: Facts['containment'] = async (...args) => ({
+    ...(await answering('not-contradicted')(...args)),
+    hasKeysGone,
+  });
+  expect(await outcomeOf({ ...stoppedNode(peersList(members))(), containment })).toBe(expected);
+});
+
 it('a member without data joins again although the cluster cannot be read', async () => {
   const [first] = await findingsOf({ ...stoppedNode({ data: emptyData })(), containment: outOfReach });
   expect(first?.fix).toContain('member replace');

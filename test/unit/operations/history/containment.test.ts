@@ -26,7 +26,12 @@ async function measure({ writes, isCompacted, ...status }: Cluster, files: Memor
   if (isCompacted) store.compacted = store.revision;
   const maintenance = { status: { version: '3.3.15', raftIndex: 100n, raftTerm: 2n, ...status } };
   using history = await openStoredHistory(dependenciesOf(files), dataDirPaths('/data'));
-  const { answer, ahead } = await measureContainment(store.access({ maintenance }), ['127.0.0.1:1'], history);
+  const { answer, ahead, hasKeysGone } = await measureContainment(
+    store.access({ maintenance }),
+    ['127.0.0.1:1'],
+    history,
+  );
+  if (hasKeysGone) return `${answer}, keys gone`;
   return ahead === undefined ? answer : `${answer}, ${ahead} ahead`;
 }
 
@@ -40,7 +45,17 @@ it.each<[string, string, Cluster]>([
   ['has written the same value later', 'lacks', { writes: ['/k/a=1', '/k/b=1', '/k/d=1', '/k/c=1'] }],
   ['has all writes, and a new log', 'lacks, cluster ahead', { writes: [...SHARED, '/k/d=1'], raftIndex: 6n }],
   ['has all writes, and a lower term', 'lacks', { writes: SHARED, raftTerm: 1n }],
-  ['has compacted later', 'not-contradicted', { writes: [...SHARED, '/k/c', '/k/d=1'], isCompacted: true }],
+  ['has compacted later', 'not-contradicted', { writes: [...SHARED, '/k/c=2', '/k/d=1'], isCompacted: true }],
+  [
+    'has compacted a deletion',
+    'not-contradicted, keys gone',
+    { writes: [...SHARED, '/k/c', '/k/d=1'], isCompacted: true },
+  ],
+  [
+    'never had the last key, and has compacted',
+    'not-contradicted, keys gone',
+    { writes: ['/k/a=1', '/k/b=1', '/k/a=2', '/k/a=3'], isCompacted: true },
+  ],
   ['has compacted, and has none of the keys', 'lacks', { writes: [...SHARED, '/k/a /k/b /k/c'], isCompacted: true }],
   [
     'has compacted, and has created a key at another revision',
