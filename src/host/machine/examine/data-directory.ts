@@ -95,7 +95,8 @@ export function dataDirectoryOf(
       const holder = attempt(() => lockHolderOf(paths.database, below(root, '/proc'), view.source));
       return holder && !isMember(String(holder.pid)) ? holder : undefined;
     },
-    staleDefragCopy: () => attempt(() => permitted(() => staleDefragCopy(dataDir))),
+    // `read` reports a folder that may not be read, but nothing else would report an I/O error at this file.
+    staleDefragCopy: () => (attempt(() => permitted(() => true)) ? staleDefragCopy(dataDir) : undefined),
     contents: () => attempt(() => permitted(() => contentsOf(paths, root))),
     alarms: () => attempt(() => permitted(() => readStoredAlarms(nodeFiles, paths))),
     volumes: () => volumesOf(view, paths, root, () => oldCopies(paths, alsoInUse)),

@@ -121,7 +121,10 @@ export interface DataDirectory {
    * seen.
    */
   lockHolder(): { readonly pid: number; readonly name: string } | undefined;
-  /** Returns the path of the `db.tmp` that a killed defragmentation has left, if there is such a file. */
+  /**
+   * Returns the path of the `db.tmp` that a killed defragmentation has left, if there is such a file.
+   * @throws FileError if an I/O error hides whether there is one
+   */
   staleDefragCopy(): string | undefined;
   /** The file systems of the data. The list is empty if they cannot be examined. */
   volumes(): readonly Volume[];

@@ -1,8 +1,9 @@
-import fs, { cpSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, expect, it, onTestFinished, vi } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { findStaleCopyOnHost } from '../../../../src/cli/commands/defrag/stale-copy.ts';
 import { startMember } from '../../../../src/embed/index.ts';
+import { failOpens } from '../../../support/fakes/fail-opens.ts';
 import { fakeIo } from '../../../support/fakes/fake-io.ts';
 import { NodeRoot } from '../../../support/host/node-root.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
@@ -40,16 +41,6 @@ it('a stale db.tmp on this host stops no defrag of another member or cluster, or
   rmSync(log, { recursive: true });
   expect(findStaleCopyOnHost(io, ids)).toBeUndefined();
 });
-
-/** Lets each open of a file below `path` fail. */
-function failOpens(path: string, code: 'EIO' | 'EACCES'): void {
-  const { openSync } = fs;
-  const open = vi.spyOn(fs, 'openSync').mockImplementation((file, ...rest) => {
-    if (String(file).startsWith(path)) throw Object.assign(new Error(code), { code, errno: -1 });
-    return openSync(file, ...rest);
-  });
-  onTestFinished(() => open.mockRestore());
-}
 
 it("an I/O error at db.tmp stops the defrag of that member, and no other member's", () => {
   const { io, stale } = hostWithStaleCopy();

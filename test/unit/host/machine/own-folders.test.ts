@@ -6,6 +6,7 @@ import { definitionOf } from '../../../../src/host/machine/definition/definition
 import { dataDirectoryOf } from '../../../../src/host/machine/examine/data-directory.ts';
 import { droppedFlags, folderDoubt } from '../../../../src/host/machine/index.ts';
 import { unitLaunch } from '../../../../src/host/machine/supervisors/systemd/unit.ts';
+import { failOpens } from '../../../support/fakes/fail-opens.ts';
 import { NodeRoot } from '../../../support/host/node-root.ts';
 
 function unitWith(args: string, directives = '', files: Record<string, string> = {}) {
@@ -44,4 +45,10 @@ it('a flag that the next start lacks counts as dropped, although a variable keep
   const [running, next] = ['--name=m', ''].map((args) => unitWith(args, 'Environment=ETCD_NAME=m').definition);
   expect(droppedFlags(running!, next!)).toEqual(['name']);
   expect(droppedFlags(next!, next!)).toEqual([]);
+});
+
+it('an I/O error at db.tmp is not taken for its absence', () => {
+  const { root, definition } = unitWith('--data-dir=/data', '', { '/data/member/snap/db.tmp': '' });
+  failOpens(root.at('/data/member/snap/db.tmp'), 'EIO');
+  expect(() => dataDirectoryOf(definition, root.path)?.staleDefragCopy()).toThrow('input/output error');
 });
