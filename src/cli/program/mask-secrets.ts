@@ -88,8 +88,7 @@ function isStray(argv: readonly string[], at: number, isUsageError: boolean): bo
 }
 
 function withoutWord(text: string, word: string): string {
-  const pattern = word.replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`);
   return text
     .replaceAll(quote(word), '"***"')
-    .replaceAll(new RegExp(String.raw`(?<![\w${DASHES}-])${pattern}(?![\w-])`, 'g'), '***');
+    .replaceAll(new RegExp(String.raw`(?<![\w${DASHES}-])${RegExp.escape(word)}(?![\w-])`, 'g'), '***');
 }

@@ -8,8 +8,6 @@ export function listSome(names: readonly string[]): string {
   return names.slice(0, MAX_NAMED).join(', ') + more;
 }
 
-export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
-
 export async function filterAsync<Item>(items: readonly Item[], keeps: (item: Item) => Promise<boolean>) {
   const kept = await Promise.all(items.map(keeps));
   return items.filter((_, at) => kept[at]);

@@ -4,9 +4,5 @@ export function memoize<Args extends unknown[], Value>(
   keyOf: (...args: NoInfer<Args>) => unknown = (...args) => args[0],
 ): (...args: Args) => Value {
   const values = new Map<unknown, Value>();
-  return (...args) => {
-    const value = values.get(keyOf(...args)) ?? compute(...args);
-    values.set(keyOf(...args), value);
-    return value;
-  };
+  return (...args) => values.getOrInsertComputed(keyOf(...args), () => compute(...args));
 }

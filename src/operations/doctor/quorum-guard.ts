@@ -1,4 +1,5 @@
 /** While a voter is missing, its return comes first, and no fix stops another voter. This holds for every cause. */
+import { plural } from '../../base/plural.ts';
 import { followsLeader } from '../cluster/index.ts';
 import { CERTIFICATES } from './advice/log-wording/wording.ts';
 import type { FindingCode } from './codes.ts';
@@ -38,7 +39,7 @@ export async function guarded(facts: Facts, found: Found): Promise<Found> {
     ? voters.some(({ member }) => isSameSubject(member, subject))
     : isTuning || stepsOf(fix).some(({ kind }) => kind === 'stop' || kind === 'restart');
   if (!concernsVoter) return found;
-  const names = `${listSome(missing.map(({ member }) => memberName(member)))} ${missing.length > 1 ? 'are' : 'is'}`;
+  const names = `${listSome(missing.map(({ member }) => memberName(member)))} ${plural(missing.length, 'is', 'are')}`;
   const condition = `wait until ${names} back before any step that stops, pauses or reconfigures another member: `;
   return { ...found, fix: withCondition(condition, fix), mustWait: true };
 }

@@ -1,10 +1,11 @@
 /** Times in findings. */
 import { timeInName } from '../../base/files/time-in-name.ts';
+import { DAY_MS } from '../../base/day.ts';
 import type { Position } from '../../host/etcd-log/index.ts';
 
 export const timeText = (time: Date): string => time.toISOString().replace(/\.\d+Z$/, 'Z');
 
-const WEEK_MS = 7 * 24 * 3600_000;
+const WEEK_MS = 7 * DAY_MS;
 export const isRecent = (time: Date | undefined, now: Date): time is Date => now.getTime() - Number(time) <= WEEK_MS;
 
 /** Returns ` at TIME`, without a year or a zone that the log does not give. It is empty if the time is unknown. */

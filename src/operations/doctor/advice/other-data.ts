@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { chain } from '../../../base/advice/printed-chain.ts';
 import { timeInName } from '../../../base/files/time-in-name.ts';
 import { etcdctl, etcdctlAt, formatSize, printable, shell, systemCommand } from '../../../base/index.ts';
+import { plural } from '../../../base/plural.ts';
 import { givenValueOf, type LocalNode, type OtherStore, valueOf } from '../../../host/machine/facts/index.ts';
 import { supports } from '../../../protocol/wire/releases.ts';
 import type { Facts } from '../evidence/facts.ts';
@@ -19,7 +20,7 @@ export function storesText(stores: readonly OtherStore[]): string {
     .slice(0, MAX_NAMED_STORES)
     .map(({ path, bytes, changedAt }) => `${printable(path)} (${formatSize(bytes)}, written ${timeText(changedAt)})`);
   const more = stores.length > named.length ? ` and ${stores.length - named.length} more` : '';
-  return `${named.join(', ')}${more} ${stores.length > 1 ? 'have' : 'has'} a member's data`;
+  return `${named.join(', ')}${more} ${plural(stores.length, 'has', 'have')} a member's data`;
 }
 
 export const mountStep = ({ container }: LocalNode, folder: string, path: string): string =>

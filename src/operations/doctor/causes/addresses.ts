@@ -1,6 +1,6 @@
 /** Endpoints and settings with addresses that do not lead to the member. */
 import { printable, shell, systemCommand } from '../../../base/index.ts';
-import { hostOf, isLoopback, isPlaceholder, isWildcard } from '../../../base/etcd/member-urls.ts';
+import { addressOf, hostOf, isLoopback, isPlaceholder, isWildcard } from '../../../base/etcd/member-urls.ts';
 import { ClientError } from '../../../client/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import { isDenied } from '../../cluster/index.ts';
@@ -14,7 +14,7 @@ import { addressFaults, hostsOf, type Move, URL_FLAGS } from '../evidence/node/a
 import { hasStarted } from '../evidence/node/identity.ts';
 import { initialCluster, listOf, type PortHolder } from '../../../host/machine/facts/index.ts';
 import type { Situation } from '../evidence/node/situation.ts';
-import { addressOf, isLocalhost, withHost, withOtherScheme } from '../evidence/urls.ts';
+import { isLocalhost, withHost, withOtherScheme } from '../evidence/urls.ts';
 import { flatMapAsync } from '../lists.ts';
 import { type Fix, inline, joined, phrase, withPlaceholder } from '../fix.ts';
 import { updateCommand } from '../advice/rejoin.ts';

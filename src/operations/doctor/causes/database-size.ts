@@ -1,5 +1,6 @@
 /** Databases that approach their quota, and why they grow. */
 import { etcdctl, formatSize } from '../../../base/index.ts';
+import { counted } from '../../../base/plural.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import { compactionFix, writerFix, writerText } from '../../growth/index.ts';
 import { defragFix, fixForFullKeys, keysFix, largerQuotaFix, nospaceFix } from '../advice/quota.ts';
@@ -7,7 +8,6 @@ import { forEach, warning, when } from '../cause.ts';
 import { activeAlarms, databaseGrowth, quotas, SHARES, sizeInUseOf, sizesInUse } from '../evidence/databases.ts';
 import type { Facts } from '../evidence/facts.ts';
 import { levelOf } from '../evidence/latency.ts';
-import { counted } from '../lists.ts';
 import { sinceStart } from '../times.ts';
 import { type Fix, inline, phrase } from '../fix.ts';
 

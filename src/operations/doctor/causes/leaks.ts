@@ -1,12 +1,12 @@
 /** Leases, watchers and connections that pile up in a member. */
 import { etcdctl, formatMs } from '../../../base/index.ts';
+import { counted } from '../../../base/plural.ts';
+import { addressOf } from '../../../base/etcd/member-urls.ts';
 import type { Sample } from '../../../client/inspect/index.ts';
 import { RESTART_LEADER } from '../advice/reach.ts';
 import { failure, forEach, warning, when } from '../cause.ts';
 import { situations } from '../evidence/node/situation.ts';
-import { addressOf } from '../evidence/urls.ts';
 import { fileUsage, leaseUsage, storeGauge, WATCHERS, watcherUsage } from '../evidence/usage.ts';
-import { counted } from '../lists.ts';
 import { inline, inTurn, phrase } from '../fix.ts';
 
 const MAX_LEASES = 100_000;
@@ -71,7 +71,7 @@ export const slowWatchers = warning('slow-watchers', {
   watchers: forEach(watcherUsage, async ({ state, samples }, { probes }) => {
     const values = backlogOf(samples) && backlogOf((await probes.laterMetrics(state)) ?? []);
     if (values === undefined) return false;
-    const who = values.slow_watchers === 1 ? '1 watcher does' : `${values.slow_watchers} watchers do`;
+    const who = counted(values.slow_watchers, 'watcher does', 'watchers do');
     const fix = 'restart the client that has stopped reading its watch, or make it watch fewer keys';
     return { text: `${who} not keep up, and ${values.pending_events} events wait in its memory`, fix, values };
   }),

@@ -1,6 +1,7 @@
 /** Members that belong to another cluster than the other members. etcd logs "cluster ID mismatch". */
 import { etcdctl } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
+import { plural } from '../../../base/plural.ts';
 import { wayBack } from '../../../ecosystem/distributions/index.ts';
 import { type ClusterList, initialCluster } from '../../../host/machine/facts/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
@@ -64,7 +65,7 @@ export const separateClusters = failure('separate-clusters', {
   leader: fromEndpoints,
   node: when(membershipFaults, 'own-cluster', async (fault, facts) => {
     const { strangers, own, other, entry } = fault;
-    const text = `it is a cluster of its own, with its own data: ${strangers.join(' and ')} of its --initial-cluster ${strangers.length > 1 ? 'are' : 'is'} not in its member list`;
+    const text = `it is a cluster of its own, with its own data: ${strangers.join(' and ')} of its --initial-cluster ${plural(strangers.length, 'is', 'are')} not in its member list`;
     if (entry !== undefined) return rejoining(facts, fault, `${text}, although their member list includes it`);
     const found = await rejoining(facts, fault, text);
     // Otherwise an unrelated cluster may have taken over the other members' addresses.

@@ -1,12 +1,12 @@
 /** Slow disks, slow networks, and the load that makes requests slow. */
 import { etcdctl, formatMs, formatSize, printable } from '../../../base/index.ts';
+import { counted } from '../../../base/plural.ts';
 import { DISK_PARTS, FIND_STALLS, stallsText } from '../advice/stalls.ts';
 import { type Detections, forEach, warning, when } from '../cause.ts';
 import { disks, type Latency, roundTrips } from '../evidence/latency.ts';
 import { loads, SLOW_MS } from '../evidence/load.ts';
 import { memberName } from '../evidence/subject.ts';
 import { throttlings } from '../evidence/throttling.ts';
-import { counted } from '../lists.ts';
 import { sinceStart } from '../times.ts';
 import { inline, phrase } from '../fix.ts';
 

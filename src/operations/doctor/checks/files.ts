@@ -1,5 +1,6 @@
 /** The figures and gaps of the checks that read certificates, the node's files, and Kubernetes' objects. */
 import { formatId } from '../../../base/etcd/member-ids.ts';
+import { counted } from '../../../base/plural.ts';
 import { ClientError } from '../../../client/index.ts';
 import { registryRoots } from '../../../ecosystem/kubernetes/index.ts';
 import { folderDoubt } from '../../../host/machine/facts/index.ts';
@@ -11,7 +12,6 @@ import { certificateFiles } from '../evidence/certificates/local.ts';
 import { type MemberReadings, servedReadings } from '../evidence/certificates/served.ts';
 import { isDataHidden, type Situation, situations } from '../evidence/node/situation.ts';
 import { volumes } from '../evidence/node/volumes.ts';
-import { counted } from '../lists.ts';
 import { measured, notChecked, type Observation, type Observer, skipped, unknown } from './observation.ts';
 import { isRecent, timeText } from '../times.ts';
 import { phrase } from '../fix.ts';

@@ -1,4 +1,5 @@
 /** What the check `log` has read, and where it has found no log. */
+import { counted } from '../../../base/plural.ts';
 import { historyOf } from '../advice/history.ts';
 import { ownLogAdvice } from '../advice/log-places.ts';
 import { quoted } from '../advice/logged.ts';
@@ -7,7 +8,6 @@ import { histories } from '../evidence/histories.ts';
 import { type LoggedMember, loggedMembers, loggedProblems } from '../evidence/logged.ts';
 import type { MemberRecords } from '../../../host/machine/facts/index.ts';
 import { MAX_PERIOD_MS, MIN_FAILURES } from '../evidence/restart-loop.ts';
-import { counted } from '../lists.ts';
 import { atTime } from '../times.ts';
 import { measured, type Observation, type Observer, skipped, unknown } from './observation.ts';
 import { bare, phrase } from '../fix.ts';

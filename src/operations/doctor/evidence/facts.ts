@@ -156,11 +156,7 @@ export type Evidence<Value> = (facts: Facts) => Promise<Value>;
 /** Defines evidence that is computed from the facts. It is computed once, however many detectors ask for it. */
 export function derived<Value>(compute: Evidence<Value>): Evidence<Value> {
   const values = new WeakMap<Facts, Promise<Value>>();
-  return (facts) => {
-    const value = values.get(facts) ?? compute(facts);
-    values.set(facts, value);
-    return value;
-  };
+  return (facts) => values.getOrInsertComputed(facts, compute);
 }
 
 /** Defines evidence that has an item for each outcome that `classify` finds in an item of other evidence. */

@@ -1,4 +1,5 @@
 /** For each member whose log or supervisor was read: how its runs ended, and whether it runs now. */
+import { DAY_MS } from '../../../base/day.ts';
 import { followsLeader } from '../../cluster/index.ts';
 import type { MemberLog } from '../../../host/etcd-log/index.ts';
 import { derived, type Facts } from './facts.ts';
@@ -140,7 +141,7 @@ function splitAtPresent(
 }
 
 /** For how long a kill at the memory limit is reported. The same load usually comes back within a day. */
-const MEMORY_KILL_MS = 24 * 3600_000;
+const MEMORY_KILL_MS = DAY_MS;
 
 /**
  * A rule of thumb. etcd's own memory is small, but a request that reads all keys holds several copies of them. The

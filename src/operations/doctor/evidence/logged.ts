@@ -1,7 +1,7 @@
 /** What a member's log proposes, after the present state has confirmed or refuted it. */
 import { isIP } from 'node:net';
 import { formatId } from '../../../base/etcd/member-ids.ts';
-import { hostOf, isLoopback } from '../../../base/etcd/member-urls.ts';
+import { addressOf, hostOf, isLoopback } from '../../../base/etcd/member-urls.ts';
 import { groupBy } from '../../../base/group-by.ts';
 import { followsLeader } from '../../cluster/index.ts';
 import {
@@ -20,7 +20,6 @@ import { membershipFaults } from './node/membership.ts';
 import type { KnownMember } from './reach.ts';
 import { isUnderPresentSettings } from './restart-loop.ts';
 import { isSameSubject, type Subject } from './subject.ts';
-import { addressOf } from './urls.ts';
 import { isComplete, isSet } from '../../../host/machine/facts/index.ts';
 
 export interface LoggedMember extends History, Assessment {

@@ -142,9 +142,7 @@ export class Survey {
     // /registry/tenant, another part of the key would be taken for the namespace.
     if (object === undefined ? !this.#isDeclared(resource) : textAt(object, 'metadata', 'namespace') !== namespace)
       return;
-    const leftovers = this.leftovers.get(namespace) ?? [];
-    this.leftovers.set(namespace, leftovers);
-    leftovers.push({
+    this.leftovers.getOrInsert(namespace, []).push({
       resource,
       name,
       uid: textAt(object, 'metadata', 'uid'),

@@ -7,8 +7,8 @@ import { type AnsweringMember, followsLeader, isAnswering } from '../../cluster/
 import { flatMapAsync } from '../lists.ts';
 import { answeringStates, classified, type Facts } from './facts.ts';
 import type { MemberMetrics } from './metrics.ts';
-import { addressOf, isLocalhost, usualPeerUrls, withBothSchemes, withOtherScheme } from './urls.ts';
-import { hostOf, isPlaceholder } from '../../../base/etcd/member-urls.ts';
+import { isLocalhost, usualPeerUrls, withBothSchemes, withOtherScheme } from './urls.ts';
+import { addressOf, hostOf, isPlaceholder } from '../../../base/etcd/member-urls.ts';
 
 /** The kinds of answer, the most informative first. */
 const KINDS: readonly PeerAnswer['kind'][] = ['etcd', 'locked', 'hangs', 'other-service', 'unknown', 'closed'];

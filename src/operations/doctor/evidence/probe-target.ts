@@ -1,7 +1,6 @@
 /** Compares the kubelet's probes with the addresses at which etcd listens. */
-import { isLoopback, isWildcard } from '../../../base/etcd/member-urls.ts';
+import { addressOf, isLoopback, isWildcard } from '../../../base/etcd/member-urls.ts';
 import type { Listeners, Probe } from '../../../host/machine/facts/index.ts';
-import { addressOf } from './urls.ts';
 
 export type ProbeMismatch =
   | { readonly kind: 'no-listener' }

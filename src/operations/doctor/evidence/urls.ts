@@ -1,8 +1,6 @@
 /** Parses member URLs and endpoints. */
 import { addressOf, hostOf, urlOf } from '../../../base/etcd/member-urls.ts';
 
-export { addressOf };
-
 /**
  * Whether a URL means a different machine on each host. Other loopback addresses do not count, because they stand for
  * separate hosts in clusters on one machine.

@@ -35,10 +35,8 @@ export const loggedSettings = (run: Run | undefined): Setting[] =>
   [...(run?.settings ?? [])].map(([flag, value]) => ({ flag, name: `--${flag}`, value, origin: 'log' }));
 
 /** Whether a text has a word that is not just the part of a longer name or number. */
-function hasWord(text: string, word: string): boolean {
-  const escaped = word.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&');
-  return new RegExp(String.raw`(?<![\w.]|\w-)${escaped}(?![\w-]|\.\w)`, 'i').test(text);
-}
+const hasWord = (text: string, word: string): boolean =>
+  new RegExp(String.raw`(?<![\w.]|\w-)${RegExp.escape(word)}(?![\w-]|\.\w)`, 'i').test(text);
 
 /** The items of a list, without the members' names of `--initial-cluster`. */
 const itemsOf = ({ value }: Setting): string[] => value.split(',').map((item) => item.replace(/^[^/]*=/, '').trim());

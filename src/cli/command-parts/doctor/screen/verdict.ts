@@ -1,6 +1,7 @@
 /** The first line of the screen, which says what the findings mean for clients. */
+import { counted } from '../../../../base/plural.ts';
 import { majorityOf } from '../../../../operations/cluster/index.ts';
-import { counted, listSome } from '../../../../operations/doctor/lists.ts';
+import { listSome } from '../../../../operations/doctor/lists.ts';
 import {
   type DoctorReport,
   type Finding,

@@ -1,6 +1,7 @@
 /** Certificates that are not valid now, or not for much longer. */
 import { isDeepStrictEqual } from 'node:util';
 import { basename } from 'node:path';
+import { counted } from '../../../../base/plural.ts';
 import { NEW_AUTHORITY_FIX, NEW_INTERMEDIATE_FIX, type Renew, renewalFor, withRenewal } from '../../advice/renewal.ts';
 import { failure, warning, when } from '../../cause.ts';
 import { isAutoTls } from '../../evidence/certificates/chains.ts';
@@ -8,7 +9,6 @@ import { isDue, lifetimes, type Origin } from '../../evidence/certificates/lifet
 import type { MemberPart } from '../../evidence/certificates/roles.ts';
 import { partOf } from '../../evidence/certificates/served.ts';
 import type { Facts } from '../../evidence/facts.ts';
-import { counted } from '../../lists.ts';
 import { fileTitle, servedTitle } from './titles.ts';
 import { type Fix, onHost, phrase, stepsOf } from '../../fix.ts';
 

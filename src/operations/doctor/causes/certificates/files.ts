@@ -72,7 +72,7 @@ export const certificateNotInUse = failure('certificate-not-in-use', {
   certificates: [
     when(certificateFiles, 'not-in-use', ({ role, inUse, node }, { now }) => ({
       level: isCurrent(inUse, now) ? 'warn' : 'fail',
-      text: `${fileTitle(role)} is not in use, because the running member uses a different certificate, valid until ${timeText(new Date(inUse.validTo))}`,
+      text: `${fileTitle(role)} is not in use, because the running member uses a different certificate, valid until ${timeText(inUse.validToDate)}`,
       fix: node.advice.restart,
     })),
     when(certificateFiles, 'authority-not-loaded', ({ path, startedAt, isRefusing, node }) => ({

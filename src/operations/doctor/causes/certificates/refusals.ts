@@ -1,6 +1,7 @@
 /** Certificates that the other side refuses because of their names, uses or authority. */
 import type { X509Certificate } from 'node:crypto';
 import { askedFlags } from '../../../../base/index.ts';
+import { plural } from '../../../../base/plural.ts';
 import { supports } from '../../../../protocol/wire/releases.ts';
 import { NEW_AUTHORITY_FIX, NEW_INTERMEDIATE_FIX, withRenewal } from '../../advice/renewal.ts';
 import { failure, when } from '../../cause.ts';
@@ -60,7 +61,7 @@ export const certificateWrongUse = failure('certificate-wrong-use', {
   certificates: [
     withRenewal(certificateFiles, 'lacks-use', (fault, renew) => {
       const needed = fault.role.uses.map(({ use }) => use);
-      const change = `with the use${needed.length > 1 ? 's' : ''} ${needed.join(' and ')}`;
+      const change = `with the ${plural(needed.length, 'use')} ${needed.join(' and ')}`;
       return refused(fault, `lacks the use ${fault.use}`, renew(fault.leaf, fault.role.part, change));
     }),
     when(certificateFiles, 'issuer-lacks-use', (fault) => {

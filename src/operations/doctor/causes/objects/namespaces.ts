@@ -14,10 +14,11 @@ import {
   shellQuote,
   shellWord,
 } from '../../../../base/index.ts';
+import { counted } from '../../../../base/plural.ts';
 import { isTerminating, nameOf, objectsAt, textAt, textsAt } from '../../../../ecosystem/kubernetes/index.ts';
 import type { Detection } from '../../cause.ts';
 import type { Leftover, Survey } from '../../evidence/objects.ts';
-import { counted, listSome, MAX_NAMED } from '../../lists.ts';
+import { listSome, MAX_NAMED } from '../../lists.ts';
 import { type Fix, phrase } from '../../fix.ts';
 
 /** Even a healthy deletion can take minutes, for example while a cloud provider removes a load balancer. */

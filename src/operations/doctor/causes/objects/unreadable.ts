@@ -2,11 +2,12 @@
 import { timeInName } from '../../../../base/files/time-in-name.ts';
 import { groupBy } from '../../../../base/group-by.ts';
 import { etcdctl, kubectl, rawText } from '../../../../base/index.ts';
+import { counted } from '../../../../base/plural.ts';
 import { commandLine } from './namespaces.ts';
 import { isCompacted } from '../../../../client/pages/pages.ts';
 import type { Detection } from '../../cause.ts';
 import type { Survey, Suspect } from '../../evidence/objects.ts';
-import { counted, listSome, MAX_NAMED } from '../../lists.ts';
+import { listSome, MAX_NAMED } from '../../lists.ts';
 import type { Values } from '../../report.ts';
 import { bare, type Fix, inline, phrase } from '../../fix.ts';
 

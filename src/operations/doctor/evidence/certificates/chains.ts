@@ -16,8 +16,8 @@ export const isSame = (a: X509Certificate, b: X509Certificate): boolean => a.raw
 const isIssuedBy = (certificate: X509Certificate, issuer: X509Certificate): boolean =>
   certificate.issuer === issuer.subject && certificate.verify(issuer.publicKey);
 
-export const isCurrent = ({ validFrom, validTo }: X509Certificate, now: Date): boolean =>
-  new Date(validFrom) <= now && now <= new Date(validTo);
+export const isCurrent = ({ validFromDate, validToDate }: X509Certificate, now: Date): boolean =>
+  validFromDate <= now && now <= validToDate;
 
 /**
  * Returns the path from a certificate to a trusted authority, or undefined if there is no such path. A renewed
@@ -30,7 +30,7 @@ export function pathToAuthority(
   if (authorities.some((authority) => isSame(authority, leaf))) return [leaf];
   const issuers = [...authorities, ...intermediates]
     .filter((issuer) => isIssuedBy(leaf, issuer))
-    .toSorted((a, b) => Date.parse(b.validTo) - Date.parse(a.validTo));
+    .toSorted((a, b) => b.validToDate.getTime() - a.validToDate.getTime());
   for (const issuer of issuers) {
     const rest = pathToAuthority([issuer, ...intermediates.filter((each) => !issuers.includes(each))], authorities);
     if (rest !== undefined) return [leaf, ...rest];

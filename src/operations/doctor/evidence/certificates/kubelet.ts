@@ -17,7 +17,7 @@ export const kubeletCertificate = derived(async (facts) => {
   if (node === undefined || found === undefined || certificate === undefined) return undefined;
   const { path, server, changedMs, startMs } = found;
   const rotated = leafOf(found.rotatedPem);
-  const endMs = Date.parse(certificate.validTo);
+  const endMs = certificate.validToDate.getTime();
   // A kubelet that has started with the expired certificate is about to exit. If not even etcd's process is visible,
   // nothing is known about the kubelet's process.
   const hasStopped =
@@ -31,7 +31,7 @@ export const kubeletCertificate = derived(async (facts) => {
     isEmbedded: path === KUBELET_CONF,
     isRotated: path === ROTATED_KUBELET_CERTIFICATE,
     /** Whether the kubelet has obtained a certificate that outlasts this certificate. */
-    hasSuccessor: rotated !== undefined && Date.parse(rotated.validTo) > Math.max(endMs, now.getTime()),
+    hasSuccessor: rotated !== undefined && rotated.validToDate.getTime() > Math.max(endMs, now.getTime()),
   };
 });
 

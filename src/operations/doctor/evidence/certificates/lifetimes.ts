@@ -1,5 +1,6 @@
 /** All certificates whose dates matter: the node's files, the served certificates, and this client's files. */
 import type { X509Certificate } from 'node:crypto';
+import { DAY_MS } from '../../../../base/day.ts';
 import { isRenewedOnlyAtRestart } from '../../../../ecosystem/distributions/index.ts';
 import type { FileCertificate } from '../../../cluster/index.ts';
 import { timeText } from '../../times.ts';
@@ -11,7 +12,6 @@ import type { DatedFile } from './node-files.ts';
 import { clientCertificates, servedCertificates } from './remote.ts';
 import type { Shown } from './served.ts';
 
-const DAY_MS = 24 * 60 * 60 * 1000;
 /**
  * A certificate is expiring if both the time and the share of its lifetime that are left are below these limits. For
  * kubeadm's certificates of a year, the days decide, and leave time for a maintenance window. For short-lived
@@ -45,7 +45,7 @@ export const lifetimes = derived(async (facts) => {
     ...(kubelet ? [{ ...kubelet, from: 'kubelet' as const }] : []),
   ];
   return origins.map((origin) => {
-    const [notBefore, notAfter] = [new Date(origin.certificate.validFrom), new Date(origin.certificate.validTo)];
+    const { validFromDate: notBefore, validToDate: notAfter } = origin.certificate;
     const source = origin.from === 'member' ? { url: origin.url } : { path: origin.path };
     const leftMs = notAfter.getTime() - facts.now.getTime();
     const lifetimeMs = notAfter.getTime() - notBefore.getTime();

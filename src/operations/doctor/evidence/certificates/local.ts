@@ -149,7 +149,7 @@ async function findNewAuthorities({ node, checked, peers }: Local, { now, listEr
     // The findings about a faulty file come first, because a restart would make the member use that file.
     if (own.chain === undefined || pathToAuthority(own.chain, authorities) === undefined) return [];
     const canTry = url?.startsWith('https:') && isSound(own, now) && allows(own.chain[0], 'clientAuth');
-    const isYounger = authorities.some(({ validFrom }) => new Date(validFrom) > startedAt);
+    const isYounger = authorities.some(({ validFromDate }) => validFromDate > startedAt);
     const isClientRefused =
       part === 'etcd-server' && listError instanceof ClientError && listError.obstacle === 'certificate';
     const isRefusing =

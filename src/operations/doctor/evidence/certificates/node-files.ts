@@ -147,6 +147,6 @@ export function checkAuthorityFile(path: string, node: LocalNode): FileFact[] {
   if (denied.length > 0) return denied;
   const { value: authorities, fault } = loadCertificates(node, path);
   if (authorities === undefined) return [fault];
-  const certificate = authorities.reduce((a, b) => (Date.parse(b.validTo) > Date.parse(a.validTo) ? b : a));
+  const certificate = authorities.reduce((a, b) => (b.validToDate > a.validToDate ? b : a));
   return [{ kind: 'dated', certificate, path }];
 }

@@ -1,5 +1,5 @@
 /** Lists the certificate files of a node, and what the clients or peers that see each certificate require of it. */
-import { isLoopback, isWildcard } from '../../../../base/etcd/member-urls.ts';
+import { addressOf, isLoopback, isWildcard } from '../../../../base/etcd/member-urls.ts';
 import type { Use } from '../../../../client/tls/certificate-contents.ts';
 import {
   type ApiServer,
@@ -15,7 +15,6 @@ import {
   tlsHosts,
   valueOf,
 } from '../../../../host/machine/facts/index.ts';
-import { addressOf } from '../urls.ts';
 import type { PeerUrls } from '../node/identity.ts';
 
 /**

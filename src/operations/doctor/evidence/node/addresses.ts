@@ -1,10 +1,10 @@
 /** Compares the node's addresses with the addresses in the member's settings and in the member list. */
 import { isIP } from 'node:net';
-import { hostOf, isLoopback, isWildcard } from '../../../../base/etcd/member-urls.ts';
+import { addressOf, hostOf, isLoopback, isWildcard } from '../../../../base/etcd/member-urls.ts';
 import type { Member } from '../../../../protocol/wire/index.ts';
 import { filterAsync } from '../../lists.ts';
 import { classified, type Facts } from '../facts.ts';
-import { addressOf, haveSameItems, withOtherScheme } from '../urls.ts';
+import { haveSameItems, withOtherScheme } from '../urls.ts';
 import {
   initialCluster,
   isSet,

@@ -1,4 +1,5 @@
 /** Judges the free space on the file systems of the member's database and write-ahead log. */
+import { DEFAULT_QUOTA_BYTES } from '../../../../base/etcd/default-quota.ts';
 import { sizeInUseOf } from '../databases.ts';
 import { classified } from '../facts.ts';
 import { valueOf, type Volume } from '../../../../host/machine/facts/index.ts';
@@ -6,7 +7,6 @@ import { type Situation, situations } from './situation.ts';
 
 /** The size of a write-ahead log file. etcd preallocates each file, and exits if it cannot. */
 export const SEGMENT_BYTES = 64_000_000;
-const DEFAULT_QUOTA_BYTES = 2 ** 31;
 /**
  * etcd normally keeps five log files and preallocates a sixth. If the log is much larger, it has entries that no
  * snapshot covers yet.
