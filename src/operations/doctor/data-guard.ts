@@ -9,7 +9,7 @@ import { storesText, switchToStore, useStore } from './advice/other-data.ts';
 import type { Facts } from './evidence/facts.ts';
 import { localHistory } from './evidence/node/history.ts';
 import { diskFaults, otherData } from './evidence/node/other-data.ts';
-import { situations } from './evidence/node/situation.ts';
+import { localSituation } from './evidence/node/situation.ts';
 import { riskOfFiles } from './evidence/risk.ts';
 import { inline, orRecover, phrase, stepsOf } from './fix.ts';
 import type { Found } from './ranking.ts';
@@ -19,7 +19,7 @@ const EXEMPT_CODES: readonly Found['code'][] = ['data-outside-volumes', 'data-lo
 
 /** An old member that joins a cluster which was founded anew can erase that cluster's writes. */
 async function withheldStart(facts: Facts) {
-  const [situation] = await situations(facts).catch(() => []);
+  const situation = await localSituation(facts);
   if (situation === undefined) return undefined;
   // A member that runs and has not joined can still win an election. Other running members may only refuse this client.
   const { isRunning, node } = situation;

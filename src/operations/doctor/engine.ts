@@ -29,7 +29,7 @@ import { reasonNotToHash } from './unasked-hash.ts';
 import { tried } from './trial.ts';
 import { type Fix, fixLines, fixText, nextStepOf, type PrintAdvice } from './fix.ts';
 import { evidenceOf } from './exhibits/index.ts';
-import { situations } from './evidence/node/situation.ts';
+import { localSituation } from './evidence/node/situation.ts';
 import { withoutPasswords } from '../../base/passwords.ts';
 
 export interface DoctorOptions {
@@ -216,8 +216,7 @@ const withFinalFix = async (facts: Facts, found: Found): Promise<Found> =>
   guarded(facts, placed(facts, await withOtherData(facts, await tried(facts, found))));
 
 async function isLocalMember(facts: Facts, check: CheckName, subject: Subject | undefined): Promise<boolean> {
-  // The check `node` reports it if the node cannot be read.
-  const [own] = await situations(facts).catch(() => []);
+  const own = await localSituation(facts);
   if (own !== undefined && isSameSubject(own.subject, subject)) return true;
   if (facts.host === undefined) return false;
   if (check === 'log') return true;

@@ -3,7 +3,7 @@ import { etcdctl, etcdutl, formatSize, printable } from '../../../base/index.ts'
 import type { Member } from '../../../protocol/wire/index.ts';
 import { isLockAlarm } from '../../cluster/index.ts';
 import type { Growth } from '../../growth/index.ts';
-import { activeAlarms, fullestDatabase, roomInLargestQuota, SHARES } from '../evidence/databases.ts';
+import { activeAlarms, databaseGrowth, fullestDatabase, roomInLargestQuota, SHARES } from '../evidence/databases.ts';
 import type { Facts } from '../evidence/facts.ts';
 import { memberName } from '../evidence/subject.ts';
 import { bare, type Fix, inline, phrase } from '../fix.ts';
@@ -33,10 +33,8 @@ export function keysFix({ busiest }: Growth): Fix {
 export async function fixForFullKeys(facts: Facts): Promise<Fix | undefined> {
   const database = await fullestDatabase(facts);
   if (database === undefined || database.share < SHARES.full) return undefined;
-  const growth = await facts.probes
-    .growth(database.state, database.samples, database.fileShare < 1)
-    .catch(() => undefined);
-  return growth?.holds === 'keys' ? keysFix(growth) : undefined;
+  const [found] = await databaseGrowth(facts);
+  return found?.kind === 'keys' ? keysFix(found.growth) : undefined;
 }
 
 export async function nospaceFix(facts: Facts): Promise<Fix> {

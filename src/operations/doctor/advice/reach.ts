@@ -37,6 +37,8 @@ export const REACH_FIX =
 export const METRICS_FIX = "add --metrics-urls=URL with the member's --listen-metrics-urls";
 export const PROXY_FIX = 'name the members themselves in --endpoints';
 export const PEER_FIX = 'check the network, the peer URLs and the peer certificates between it and the others';
+export const REUNITE_FIX =
+  'start any member that is down, and check that the members reach each other at their peer URLs';
 /** The only member of a cluster needs no network for a quorum. */
 export const ALONE_FIX =
   'it is the only voting member, so check whether it is short of CPU or memory, or waits for its disk';

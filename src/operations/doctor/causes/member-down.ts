@@ -16,6 +16,7 @@ import {
   PEERS_FIX,
   PROXY_FIX,
   REACH_FIX,
+  REUNITE_FIX,
   startThere,
 } from '../advice/reach.ts';
 import { startOrRemove, waysBack } from '../advice/rejoin.ts';
@@ -271,10 +272,7 @@ export const memberNotServing = failure('member-not-serving', {
   learners: forEach(learnerConditions, notServing),
 });
 
-const LEADERLESS = {
-  text: 'is running, but has no leader',
-  fix: 'start any member that is down, and check that the members reach each other at their peer URLs',
-};
+const LEADERLESS = { text: 'is running, but has no leader', fix: REUNITE_FIX };
 
 const waiting = (member: MemberCondition): Detection => ({
   ...LEADERLESS,

@@ -203,12 +203,11 @@ export const termsDiffer = warning('terms-differ', {
 export const frequentElections = warning('frequent-elections', {
   summary:
     'A member has seen more than 10 elections, at a rate above one per hour. In a log, it has lost its leader four times.',
-  leader: forEach(sampledMembers, async ({ subject, samples }, facts) => {
+  leader: forEach(sampledMembers, async ({ subject, samples, hours }, facts) => {
     const changes = metricValue(samples, 'etcd_server_leader_changes_seen_total') ?? 0;
     const startedSeconds = metricValue(samples, 'process_start_time_seconds');
     if (startedSeconds === undefined || subject.isLearner || !(await voterStates(facts)).some(followsLeader))
       return false;
-    const hours = (facts.now.getTime() / 1000 - startedSeconds) / 3600;
     if (changes <= MAX_NORMAL_ELECTIONS || changes <= hours) return false;
     return {
       text: `saw ${changes} elections in the ${hours < 1.5 ? 'hour' : `${Math.round(hours)} hours`} since it started`,

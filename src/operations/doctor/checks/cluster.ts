@@ -3,6 +3,7 @@ import { formatId } from '../../../base/etcd/member-ids.ts';
 import { hasReason } from '../../../client/index.ts';
 import { releaseValues } from '../../../ecosystem/upgrade/index.ts';
 import { followsLeader, isAnswering } from '../../cluster/index.ts';
+import { REUNITE_FIX } from '../advice/reach.ts';
 import { activeAlarms } from '../evidence/databases.ts';
 import { answeringStates, answeringVoters, learnerStates, voterStates } from '../evidence/facts.ts';
 import { memberHashes } from '../evidence/hashes.ts';
@@ -77,14 +78,7 @@ export const hash: Observer = async (facts) => {
   const read = await memberHashes(facts);
   if (read === undefined) {
     const text = `not compared: the endpoints belong to ${(await facts.clusters()).length} separate clusters`;
-    return [
-      unknown(
-        'hashes-not-comparable',
-        text,
-        undefined,
-        'start any member that is down, and check that the members reach each other at their peer URLs',
-      ),
-    ];
+    return [unknown('hashes-not-comparable', text, undefined, REUNITE_FIX)];
   }
   const { hashes, ranges, missing, difference } = read;
   const hidden = (await facts.hiddenPeers())?.length === 0 ? [] : [behindProxy];

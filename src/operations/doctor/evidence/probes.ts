@@ -48,9 +48,8 @@ export function createProbes(deps: MetricsDependencies) {
     /** Whether the member answers a request that goes through the log. The request for the alarms changes nothing. */
     appliesEntries: async ({ client }: AnsweringMember) =>
       (await readAlarms(client, access.freshBounds())) !== undefined,
-    growth: oncePerMember((state, samples: readonly Sample[], sparesWrites: boolean) =>
+    growth: (state: AnsweringMember, samples: readonly Sample[], sparesWrites: boolean) =>
       explainGrowth(deps, state, samples, new Date(), sparesWrites),
-    ),
     leaseIds: async ({ client }: AnsweringMember): Promise<readonly bigint[]> =>
       (await client.lease.leaseLeases(access.freshBounds())).leases.map(({ ID }) => ID),
     /** Reads the given leases, and leaves out the leases that were revoked meanwhile. An expired lease has a negative TTL. */
@@ -87,5 +86,4 @@ async function measurePauses({ access }: MetricsDependencies, { client }: Answer
   return pausesMs.reduce((sum, each) => sum + each, 0) / (performance.now() - startMs);
 }
 
-const oncePerMember = <Rest extends unknown[], Value>(get: (state: AnsweringMember, ...rest: Rest) => Value) =>
-  memoize(get, (...[{ member }]) => member.ID);
+const oncePerMember = <Value>(get: (state: AnsweringMember) => Value) => memoize(get, ({ member }) => member.ID);

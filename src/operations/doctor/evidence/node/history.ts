@@ -5,7 +5,7 @@ import type { StoredHistory } from '../../../../offline/snapshot/index.ts';
 import type { Containment } from '../../../history/index.ts';
 import { derived, type Facts } from '../facts.ts';
 import { hasFormed } from '../list-change.ts';
-import { endpointsOf, hasQuorum, type Situation, situations } from './situation.ts';
+import { endpointsOf, hasQuorum, localSituation, type Situation } from './situation.ts';
 
 export type LocalHistory = Partial<Pick<StoredHistory, 'position' | 'keyCount' | 'damage'>> &
   (Containment | { readonly answer: 'no-data' } | { readonly answer: 'unknown'; readonly reason: string });
@@ -13,8 +13,7 @@ export type LocalHistory = Partial<Pick<StoredHistory, 'position' | 'keyCount' |
 const unknown = (reason: string) => ({ answer: 'unknown', reason }) as const;
 
 export const localHistory = derived(async (facts): Promise<LocalHistory> => {
-  // The check `node` reports it if the node cannot be read.
-  const [situation] = await situations(facts).catch(() => []);
+  const situation = await localSituation(facts);
   if (situation?.other === undefined || situation.own !== undefined) return unknown('no other cluster was asked');
   return measure(facts, situation, endpointsOf(situation.other)).catch((error: unknown) =>
     unknown(error instanceof ClientError ? error.summary() : messageOf(error)),

@@ -6,14 +6,14 @@ import { histories } from '../histories.ts';
 import { hasFormed } from '../list-change.ts';
 import { ownServers } from '../certificates/roles.ts';
 import { replacedData } from './membership.ts';
-import { isDataHidden, type Situation, situations } from './situation.ts';
+import { isDataHidden, localSituation, type Situation } from './situation.ts';
 
 export const servesApiServer = ({ node: { apiServer, isIsolated }, settings }: Situation): boolean =>
   apiServer !== undefined && !isIsolated && ownServers(apiServer, settings).length > 0;
 
 /** The list has one item if the member's disk is not where etcd needs it, and no other cause names that state. */
 export const diskFaults = derived(async (facts) => {
-  const [situation] = await situations(facts).catch(() => []);
+  const situation = await localSituation(facts);
   const fault = situation?.node.unmountedData ? undefined : await situation?.node.diskFault?.();
   if (situation === undefined || fault === undefined) return [];
   const { node, own, stored, now } = situation;
@@ -49,8 +49,7 @@ export async function lostFilesBefore(facts: Facts, time: Date): Promise<boolean
  * `startsEmpty` means that the next start founds a cluster, or takes up such a cluster that has no keys yet.
  */
 export const otherData = derived(async (facts) => {
-  // The checks `node` and `log` report it if their sources cannot be read.
-  const [situation] = await situations(facts).catch(() => []);
+  const situation = await localSituation(facts);
   if (situation?.node.otherStores === undefined || isDataHidden(situation)) return [];
   const { node, own, other, asked, isRunning } = situation;
   const [first, ...more] = await situation.node.otherStores(await runElsewhere(facts));

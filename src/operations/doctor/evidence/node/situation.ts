@@ -80,6 +80,9 @@ interface Self {
 /** The list has one item with `--local`, and is empty otherwise. */
 export const situations = derived(async (facts) => (facts.node ? [await surveyNode(facts, facts.node)] : []));
 
+/** Undefined also if the node cannot be read, which the check `node` reports. */
+export const localSituation = async (facts: Facts) => (await situations(facts).catch(() => [])).at(0);
+
 async function surveyNode(facts: Facts, node: LocalNode): Promise<Situation> {
   const { now, clusterId, members } = facts;
   const settings = currentSettings(node);
