@@ -1,48 +1,58 @@
-import { advice, type Advice, compareReleases, etcdctl, etcdctlAt, seriesOf } from '../../base/index.ts';
+import { advice, compareReleases, etcdctl, seriesOf } from '../../base/index.ts';
 import { certificateObstacles } from './certificate-obstacles.ts';
 import { isUnread, type MemberFacts, type Obstacle, type UpgradeFacts, type UpgradeReport } from './facts.ts';
-import { untriedSettings } from './invalid-settings.ts';
-import { authObstacles, memberObstacles, needsDataDir } from './obstacles.ts';
+import { authObstacles, memberObstacles } from './obstacles.ts';
 import { advisedRelease, advisedReleases, mendedFaultsOf, newest, releaseFor } from './releases.ts';
 import { type Step, STEPS } from './rules.ts';
 import { settingObstacles } from './setting-obstacles.ts';
 import { withAdvice } from './settings.ts';
+import { notChecked, unchecked } from './unchecked.ts';
 
 /** @param target a result of `parseTarget` */
 export function assessUpgrade(facts: UpgradeFacts, target: string): UpgradeReport {
   const { clusterVersion } = facts;
   const to = seriesOf(target);
   const from = isUnread(clusterVersion) ? undefined : seriesOf(clusterVersion);
-  const first = STEPS.findIndex((step) => step.from === from);
-  const steps = first < 0 ? [] : STEPS.slice(first).filter((step) => compareReleases(step.to, to) <= 0);
-  const [next, ...rest] = steps;
+  const steps = stepsBetween(from, to);
+  const [next, ...later] = steps;
   const obstacles = [
     ...facts.obstacles,
-    ...facts.members.flatMap(({ name, obstacles: own = [] }) => own.map((each) => ({ ...each, member: name }))),
+    ...ofEach(facts.members, (member) => member.obstacles ?? []),
     ...clusterVersionObstacles(facts, to),
     ...targetObstacles(target),
-    ...(next === undefined ? [] : [...stepObstacles(next, facts, target), ...unchecked(next, facts, target)]),
+    ...(next === undefined ? [] : nextObstacles(next, facts, target)),
   ];
   return {
     from,
     to: target,
     verdict: verdictOf(obstacles, next !== undefined),
-    steps: steps.map((step) => ({
-      from: step.from,
-      to: step.to,
-      advised: advisedRelease(step.to),
-      guide: step.guide,
-    })),
+    steps: steps.map((step) => ({ from: step.from, to: step.to, advised: advisedRelease(step.to), guide: step.guide })),
     obstacles,
-    later: rest.flatMap((step) =>
-      stepObstacles(step, facts, target)
-        .filter(({ level, code }) => (level === 'fail' || level === 'warn') && code !== 'certificate-outdated')
-        // An upgrade from etcd 3.3 needs no advice about the v2 API, because 3.4 turns that API off by default.
-        .filter(({ code }) => code !== 'v2-api' || from !== '3.3')
-        .map((obstacle) => ({ ...obstacle, before: step.to })),
-    ),
+    later: later.flatMap((step) => laterObstacles(step, facts, target, from)),
   };
 }
+
+function stepsBetween(from: string | undefined, to: string): Step[] {
+  const first = STEPS.findIndex((step) => step.from === from);
+  return first < 0 ? [] : STEPS.slice(first).filter((step) => compareReleases(step.to, to) <= 0);
+}
+
+/** Collects the obstacles of some members, and gives each obstacle the name of its member. */
+const ofEach = (members: readonly MemberFacts[], find: (member: MemberFacts) => readonly Obstacle[]): Obstacle[] =>
+  members.flatMap((member) => find(member).map((obstacle) => ({ ...obstacle, member: member.name })));
+
+const nextObstacles = (step: Step, facts: UpgradeFacts, target: string): Obstacle[] => [
+  ...stepObstacles(step, facts, target),
+  ...ofEach(membersBefore(step, facts), (member) => unchecked(step, member, facts, target)),
+];
+
+/** @param from the series with which the whole upgrade begins */
+const laterObstacles = (step: Step, facts: UpgradeFacts, target: string, from: string | undefined) =>
+  stepObstacles(step, facts, target)
+    .filter(({ level, code }) => (level === 'fail' || level === 'warn') && code !== 'certificate-outdated')
+    // An upgrade from etcd 3.3 needs no advice about the v2 API, because 3.4 turns that API off by default.
+    .filter(({ code }) => code !== 'v2-api' || from !== '3.3')
+    .map((obstacle) => ({ ...obstacle, before: step.to }));
 
 /** Like `assessUpgrade`, for when only the data directories of the cluster are available. */
 export function assessFiles(
@@ -51,19 +61,14 @@ export function assessFiles(
   target: string,
 ): UpgradeReport {
   const states = members.flatMap(({ stored }) => (stored === undefined || isUnread(stored) ? [] : stored));
-  const unread = members.flatMap(({ name, stored }): Obstacle[] =>
-    isUnread(stored) ? [{ level: 'unknown', code: 'not-checked', member: name, text: stored.error }] : [],
-  );
+  const unread = ofEach(members, ({ stored }) => (isUnread(stored) ? [notChecked('unknown', stored.error)] : []));
   const [oldest] = states.flatMap(({ clusterVersion }) => clusterVersion ?? []).toSorted(compareReleases);
   const error =
     states.length > 0
       ? 'the database does not record the cluster version until etcd has run on these files'
       : 'the files cannot be read';
   const size = Math.max(0, ...states.map((state) => state.size));
-  const others: Obstacle[] =
-    size > members.length
-      ? [{ level: 'skipped', code: 'not-checked', text: 'not checked: the files of the other members' }]
-      : [];
+  const others = size > members.length ? [notChecked('skipped', 'not checked: the files of the other members')] : [];
   const isAuthEnabled = states.some((state) => state.isAuthEnabled);
   const obstacles = [...found, ...unread, ...others];
   return assessUpgrade({ clusterVersion: oldest ?? { error }, isAuthEnabled, size, members, obstacles }, target);
@@ -93,7 +98,7 @@ function seriesAt({ version, stored }: MemberFacts): string | undefined {
 
 function clusterVersionObstacles({ clusterVersion, members }: UpgradeFacts, to: string): Obstacle[] {
   if (isUnread(clusterVersion))
-    return [{ level: 'unknown', code: 'not-checked', text: `the cluster version is unknown: ${clusterVersion.error}` }];
+    return [notChecked('unknown', `the cluster version is unknown: ${clusterVersion.error}`)];
   const from = seriesOf(clusterVersion);
   const ahead = newest([from, ...members.flatMap((member) => seriesAt(member) ?? [])]) ?? from;
   if (compareReleases(ahead, to) > 0) {
@@ -104,7 +109,7 @@ function clusterVersionObstacles({ clusterVersion, members }: UpgradeFacts, to: 
   }
   const step = STEPS.find((each) => each.from === from);
   if (step === undefined && from !== to)
-    return [{ level: 'unknown', code: 'not-checked', text: `there are no rules for an upgrade from ${from}` }];
+    return [notChecked('unknown', `there are no rules for an upgrade from ${from}`)];
   if (step === undefined || ahead === from) return [];
   const behind = members.filter((member) => seriesAt(member) === from).map(({ name }) => name);
   // Mixed versions are expected while the members are upgraded one by one to the target.
@@ -134,11 +139,12 @@ const membersBefore = (step: Step, { members }: UpgradeFacts): MemberFacts[] =>
   members.filter((member) => compareReleases(seriesAt(member) ?? step.from, step.to) < 0);
 
 function stepObstacles(step: Step, facts: UpgradeFacts, target: string): Obstacle[] {
-  const own = membersBefore(step, facts).flatMap((member) =>
-    [...leastPatch(step, member), ...memberObstacles(step, member, target), ...settingObstacles(step, member)]
-      .concat(certificateObstacles(step, member, facts.size > 1))
-      .map((obstacle) => ({ ...obstacle, member: member.name })),
-  );
+  const own = ofEach(membersBefore(step, facts), (member) => [
+    ...leastPatch(step, member),
+    ...memberObstacles(step, member, target),
+    ...settingObstacles(step, member),
+    ...certificateObstacles(step, member, facts.size > 1),
+  ]);
   return [...authObstacles(step, facts), ...own];
 }
 
@@ -148,36 +154,4 @@ function leastPatch({ from, to, leastPatch: least, guide }: Step, { version, adv
   const text = `it runs ${version}, and etcd's upgrade guide asks for ${least.release} or later before ${to}`;
   const fix = withAdvice(`first upgrade each member to ${advisedRelease(from)}`, advice?.release());
   return [{ level: least.level, code: 'least-patch', text, fix, source: guide }];
-}
-
-/**
- * Lists the checks that were not made. If no member's data directory or no member's definition was read at all, the
- * level is `unknown` instead of `skipped`, because most obstacles are found there.
- */
-function unchecked(step: Step, facts: UpgradeFacts, target: string): Obstacle[] {
-  const needed = needsDataDir(step).join(', ');
-  const isOnHost = facts.members.some(({ stored }) => stored !== undefined);
-  const hasDefinition = facts.members.some(({ stored, definition }) => stored && definition);
-  const ofSettings = hasDefinition ? 'skipped' : 'unknown';
-  const onItsHost = advice`on that node, run: ${etcdctlAt({})`doctor --local --upgrade-to=${target}`}`;
-  return membersBefore(step, facts).flatMap(({ name, version, stored, definition, v2Api }) => {
-    const found: Obstacle[] = [];
-    const add = (level: Obstacle['level'], text: string, fix?: Advice): void =>
-      void found.push({ level, code: 'not-checked', member: name, text, ...(fix !== undefined && { fix }) });
-    const isRunning = version !== undefined;
-    if (needed !== '' && isUnread(stored)) add('unknown', `not checked: ${needed}: ${stored.error}`);
-    if (needed !== '' && stored === undefined)
-      add(isOnHost ? 'skipped' : 'unknown', `not checked without its data directory: ${needed}`, onItsHost);
-    if (isRunning && v2Api === undefined && (step.rules['v2-api'] ?? step.rules['v2-off-by-default']) !== undefined)
-      add('skipped', "not checked: its v2 API, which needs an HTTP connection to the member's own address");
-    const definitionFix = isRunning
-      ? onItsHost
-      : "add --definition=FILE with the member's manifest, unit or configuration file";
-    if (definition === undefined)
-      add(ofSettings, 'not checked without its definition: removed settings', definitionFix);
-    for (const gap of definition?.gaps ?? [])
-      add(ofSettings, `not all settings are checked: ${gap}`, stored === undefined ? onItsHost : undefined);
-    const untried = definition === undefined ? [] : untriedSettings(step, definition, version);
-    return [...found, ...untried.map((each) => ({ ...each, member: name }))];
-  });
 }

@@ -28,27 +28,28 @@ const NO_META_PAGE = 'invalid database: the input does not start with a valid me
  */
 export async function* checkedSnapshotStream(input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, undefined> {
   const { head, chunks } = await peek(input, META_BYTES);
-  let isChecked = false;
   const statedBytes = statedSize(head);
+  const refusal = refusalOf(head, statedBytes);
   const limit: InputLimit = {
     name: `the stream, whose database has ${statedBytes} bytes,`,
     maxBytes: 2 * statedBytes + SPARE_BYTES,
   };
-  // The checks are inside the loop, so that a refused stream is closed.
   for await (const chunk of limited(chunks, limit)) {
-    if (!isChecked) {
-      const format = formatOf(head);
-      if (format) throw refusalOfStream(format);
-      if (statedBytes === 0 && isExport(head)) {
-        throw new SnapshotError('invalid', NO_META_PAGE, {
-          hint: advice`this is an export of keys, and not a snapshot. To see what import would write to a running cluster, give it the export as a plain file: ${etcdctl`import FILE --dry-run`}`,
-        });
-      }
-      if (statedBytes === 0 && head.length >= META_BYTES) throw new SnapshotError('invalid', NO_META_PAGE);
-      isChecked = true;
-    }
+    // The error is thrown inside the loop, so that the refused stream is closed.
+    if (refusal) throw refusal;
     yield chunk;
   }
+}
+
+function refusalOf(head: Buffer, statedBytes: number): Error | undefined {
+  const format = formatOf(head);
+  if (format) return refusalOfStream(format);
+  if (statedBytes > 0) return undefined;
+  if (isExport(head)) {
+    const hint = advice`this is an export of keys, and not a snapshot. To see what import would write to a running cluster, give it the export as a plain file: ${etcdctl`import FILE --dry-run`}`;
+    return new SnapshotError('invalid', NO_META_PAGE, { hint });
+  }
+  return head.length >= META_BYTES ? new SnapshotError('invalid', NO_META_PAGE) : undefined;
 }
 
 export const isExport = (head: Buffer): boolean => EXPORTED_KEYS.test(head.toString('utf8', 0, EXPORT_HEAD_BYTES));
