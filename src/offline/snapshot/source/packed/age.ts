@@ -132,7 +132,7 @@ async function keysIn(path: string): Promise<readonly string[]> {
       `cannot be read: ${messageOf(error instanceof InputLimitError ? error : fileError('open', path, error))}`,
     );
   }
-  const lines = text.split('\n').map((line) => line.trim());
+  const lines = text.split(/\r\n?|\n/).map((line) => line.trim());
   const keys = lines.filter((line) => line !== '' && !line.startsWith('#'));
   if (keys.length === 0) throw refusal('has no key');
   for (const key of keys) {

@@ -55,6 +55,7 @@ it('the key file is not read for a plain snapshot', async () => {
 
 it.each([
   ['a BOM and CRLF', Buffer.from(`\ufeff${key.text.replaceAll('\n', '\r\n')}`)],
+  ['CR alone', key.text.replaceAll('\n', '\r')],
   ['UTF-16', Buffer.from(`\ufeff${key.text}`, 'utf16le')],
   ['another key first', otherKey.text + key.text],
   ['no comment and no final newline', key.secret],
