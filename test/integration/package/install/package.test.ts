@@ -96,7 +96,7 @@ it.each([`require('etcdctl').startCluster({ size: 0 })`, `require('etcdctl/clien
 it.each(['etcdctl', 'etcdutl'])('the package installs the command %s', (tool) => {
   expect(project.run('npx', [tool, 'version'])).toMatchObject({
     status: 0,
-    output: expect.stringMatching(`^${tool} version: 3\\.7\\.1\nAPI version: 3\\.7\n$`),
+    output: expect.stringMatching(`^${tool} version: 3\\.7\\.5\nAPI version: 3\\.7\n$`),
   });
 });
 
@@ -133,11 +133,12 @@ it('the examples in the package run unchanged', () => {
   expect(output).toMatch(new RegExp(`# pass ${examples.length}\\b`));
 }, 300_000);
 
+// TypeScript 7 has no resolution node10. `npm run check:package` checks that one with an older compiler.
 it.each([
   ['nodenext', 'nodenext'],
   ['node16', 'node16'],
   ['esnext', 'bundler'],
-  ['commonjs', 'node10'],
+  ['commonjs', 'bundler'],
 ])(
   "the package's types compile with module %s and module resolution %s",
   (module, moduleResolution) => {
@@ -159,7 +160,6 @@ it.each([
         compilerOptions: {
           module,
           moduleResolution,
-          ignoreDeprecations: '6.0', // of node10
           target: 'es2022',
           lib: ['es2022', 'esnext.disposable'],
           types: ['node'],
