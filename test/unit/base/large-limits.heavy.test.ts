@@ -66,3 +66,11 @@ describe('with a lowered limit', () => {
       await expect(firstKeys(data)).rejects.toThrow('the snapshot is larger than');
   });
 });
+
+it('import refuses YAML as soon as more than 4,000,000 keys and values are in memory', async () => {
+  // The first line has a key and 3,999,990 scalars. Each map counts as three values, so the fourth map is one too many.
+  const file = Buffer.from(`k: [${'a,'.repeat(3_999_990)}\n${' {},\n'.repeat(9)} ]\n`);
+  await expect(sizeOf(readInput(streamOf(file.length, file), { maxRequestBytes: 0 }))).rejects.toThrow(
+    'line 5: more than 4,000,000 keys and values',
+  );
+});

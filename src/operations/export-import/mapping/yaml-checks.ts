@@ -5,6 +5,7 @@
 import type { EventType, State } from 'js-yaml';
 import { hasRawBytes } from '../../../base/index.ts';
 import { JSON_NUMBER, loneSurrogate, MappingError, type Warn } from './parts.ts';
+import { SectionSizeError } from './yaml-sections.ts';
 import { isCollection, isMap, MERGE_TAG, textOf, type YamlMap } from './yaml-tree.ts';
 
 /** The type declarations of js-yaml lack two fields. */
@@ -21,14 +22,31 @@ interface Frame {
   continuation: Continuation | undefined;
 }
 
+/** The dash that begins an item of a list. */
+interface Dash {
+  readonly at: number;
+  readonly isEmpty: boolean;
+}
+
 interface Continuation {
   readonly indent: number;
   /** The start of the quoted scalar. */
   readonly start: number;
 }
 
+/** js-yaml first tries to read a node as the key of a map. If no colon follows, that child is the node itself. */
+const isOwnChild = ({ children }: Frame, node: unknown): boolean => children.at(-1) === node;
+
 const lowerOf = (a: Continuation | undefined, b: Continuation | undefined): Continuation | undefined =>
   a === undefined || (b !== undefined && b.indent < a.indent) ? b : a;
+
+/**
+ * A long list or a file with aliases cannot be cut into sections. A scalar takes up to 250 bytes while it is parsed, so
+ * this many take about 1 GB.
+ */
+const MAX_VALUES = 4_000_000;
+/** Even an empty map takes as much memory as this many scalars. */
+const VALUES_PER_MAP = 3;
 
 /** Stands for the key `<<` without quotes among the children of a map. */
 const MERGE = Symbol('merge');
@@ -74,6 +92,7 @@ export class YamlChecks {
   /** The place of the last alias of each anchor. */
   #lastAliases: Map<string, number> | undefined;
   #hasDocument = false;
+  #values = 0;
 
   constructor(text: string, firstLine: number, onWarning: Warn) {
     this.#firstLine = firstLine;
@@ -97,12 +116,21 @@ export class YamlChecks {
     if (frame === undefined) return;
     const parent = this.#frames.at(-1);
     this.#checkNode(frame, state);
+    if (!isOwnChild(frame, state.result)) this.#count(state);
     if (parent === undefined) return this.#checkDocument(frame, state.result);
     parent.children.push(state.tag === MERGE_TAG ? MERGE : state.result);
     parent.childStarts.push(frame.start);
     parent.childEnds.push(state.position);
     parent.continuation = lowerOf(parent.continuation, frame.continuation);
   };
+
+  #count({ kind, position }: ParserState): void {
+    this.#values += kind === 'mapping' ? VALUES_PER_MAP : 1;
+    if (this.#values <= MAX_VALUES) return;
+    const problem = 'more than 4,000,000 keys and values would have to be in memory together';
+    const hint = 'convert the file to JSON, which needs less memory, or split it into several files';
+    throw new SectionSizeError(this.#lineOf(position - 1), problem, hint);
+  }
 
   #checkDocument({ start }: Frame, document: unknown): void {
     if (this.#matches(/(?<=^---)\S/my, start)) throw this.#error(start, 'text follows --- without a space', QUOTE_IT);
@@ -123,8 +151,7 @@ export class YamlChecks {
     if (typeof node === 'string') return this.#checkString(frame, node, state);
     if (!isCollection(node)) return;
     if (typeof state.anchor === 'string') this.#anchored.add(node);
-    // js-yaml first tries to read a node as the key of a map. If no colon follows, that child is the node itself.
-    if (frame.children.at(-1) === node) return;
+    if (isOwnChild(frame, node)) return;
     if (Array.isArray(node)) this.#checkList(frame, node, state.position);
     else this.#checkMap(frame, node);
     if (frame.continuation !== undefined && !this.#matches(/(?<=[\]}])/y, state.position)) {
@@ -245,20 +272,29 @@ export class YamlChecks {
    * After an empty item, js-yaml takes a dash with a lower indentation for the next item. An empty item has no node, so
    * the dashes are looked for in the text between the nodes.
    */
-  #checkDashes({ start, childStarts, childEnds }: Frame, end: number): void {
-    const gaps = [start, ...childEnds].map((from, gap) =>
-      [...this.#text.slice(from, childStarts[gap] ?? end).matchAll(BETWEEN_ITEMS)]
-        .filter(([token]) => token === '-')
-        .map(({ index }) => from + index),
-    );
-    const dashes = gaps.flat();
-    const columnOf = (at: number): number | undefined => this.#capture(LINE_BEFORE, at)?.length;
-    const column = columnOf(dashes[0] ?? start);
-    const stray = dashes.find((dash) => columnOf(dash) !== column);
-    if (stray !== undefined) throw this.#error(stray, 'bad indentation of a sequence entry');
-    // The last dash before a node belongs to that node.
-    for (const dash of gaps.flatMap((each, gap) => (gap < childStarts.length ? each.slice(0, -1) : each)))
-      this.#checkComment(dash + 1);
+  #checkDashes(frame: Frame, end: number): void {
+    let column: number | undefined;
+    for (const { at } of this.#dashesOf(frame, end)) {
+      const own = this.#capture(LINE_BEFORE, at)?.length;
+      column ??= own;
+      if (own !== column) throw this.#error(at, 'bad indentation of a sequence entry');
+    }
+    for (const { at, isEmpty } of this.#dashesOf(frame, end)) if (isEmpty) this.#checkComment(at + 1);
+  }
+
+  /** Yields the dashes of a list one by one, because it may have millions. */
+  *#dashesOf({ start, childStarts, childEnds }: Frame, end: number): Generator<Dash, undefined> {
+    for (let gap = 0; gap <= childStarts.length; gap++) {
+      const from = childEnds[gap - 1] ?? start;
+      let last: number | undefined;
+      for (const { 0: token, index } of this.#text.slice(from, childStarts[gap] ?? end).matchAll(BETWEEN_ITEMS)) {
+        if (token !== '-') continue;
+        if (last !== undefined) yield { at: last, isEmpty: true };
+        last = from + index;
+      }
+      // The last dash before a node belongs to that node.
+      if (last !== undefined) yield { at: last, isEmpty: gap === childStarts.length };
+    }
   }
 
   /** The column of the dash before an item of a list. */

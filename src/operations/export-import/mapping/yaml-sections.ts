@@ -6,6 +6,9 @@ import { MappingError } from './parts.ts';
 
 export const SECTION_CHARACTERS = 64 * 1024;
 
+/** A section has too many values, so parsing it again with more text cannot help. */
+export class SectionSizeError extends MappingError {}
+
 /** A line that begins a key of the document, unless it is within brackets or quotes. */
 const KEY_LINE = /(?<=^|\n)[\w/"']/g;
 /** An alias and a merge key can refer to another section. */
@@ -31,7 +34,7 @@ export function* parseSections<Section>(
     try {
       parsed = parse(section, line);
     } catch (error) {
-      if (!(error instanceof MappingError) || end === text.length) throw error;
+      if (!(error instanceof MappingError) || error instanceof SectionSizeError || end === text.length) throw error;
       // The cut may be within brackets or quotes. A real error comes again, at the latest with the rest of the text.
       characters = 2 * section.length;
       continue;

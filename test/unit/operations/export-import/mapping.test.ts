@@ -2,7 +2,11 @@ import { describe, expect, it, vi } from 'vitest';
 import { crc32c } from '../../../../src/base/crc32c.ts';
 import type { Message } from '../../../../src/base/index.ts';
 import { requireUniqueKeys } from '../../../../src/operations/export-import/index.ts';
-import { SECTION_CHARACTERS } from '../../../../src/operations/export-import/mapping/yaml-sections.ts';
+import {
+  parseSections,
+  SECTION_CHARACTERS,
+  SectionSizeError,
+} from '../../../../src/operations/export-import/mapping/yaml-sections.ts';
 import { textOf, warningsIn } from '../../../support/advice.ts';
 import { pairsOf } from './importing.ts';
 
@@ -232,6 +236,14 @@ describe('a large YAML file', () => {
     [`{\n${long}}\nb: 1`, 'line 3: '],
   ])('import refuses a large YAML file as it refuses a small file (%#)', async (file, cause) => {
     await expect(pairsOf(file)).rejects.toThrow(cause);
+  });
+
+  it('a section with too many values is not parsed again with more text', () => {
+    const parse = vi.fn<() => never>(() => {
+      throw new SectionSizeError(1, 'too many values');
+    });
+    expect(() => [...parseSections(`${long}\nb: 1`, parse)]).toThrow('too many values');
+    expect(parse).toHaveBeenCalledOnce();
   });
 });
 
