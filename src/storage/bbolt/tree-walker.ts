@@ -19,6 +19,8 @@ export class TreeWalker {
   readonly #root: TreeRoot;
   /** One reusable page per level. The first `#depth` pages are the path from the root to the current leaf. */
   readonly #pages: Page[] = [];
+  /** The id of each page in `#pages`, unless reading that page has failed. */
+  readonly #loadedIds: (number | undefined)[] = [];
   /** The index of the current child on each branch level. */
   readonly #taken: number[] = [];
   #depth = 0;
@@ -70,14 +72,23 @@ export class TreeWalker {
     for (let id = from; ;) {
       if (this.#depth >= MAX_DEPTH) throw corruptPage(id, `more than ${MAX_DEPTH} levels deep: its tree has a cycle`);
       if (++this.#loads > this.#reader.pageCount) throw corruptPage(id, 'multiple references');
-      const page = this.#page(this.#depth);
-      this.#reader.load(id, page);
+      const page = this.#load(id, this.#depth);
       this.#depth++;
       if (page.isLeaf) return page;
       const index = choose(page);
       this.#taken[this.#depth - 1] = index;
       id = page.child(index);
     }
+  }
+
+  /** Seeks for neighbouring keys take the same path, so a page that the level still holds is not read again. */
+  #load(id: number, level: number): Page {
+    const page = this.#page(level);
+    if (this.#loadedIds[level] === id) return page;
+    this.#loadedIds[level] = undefined;
+    this.#reader.load(id, page);
+    this.#loadedIds[level] = id;
+    return page;
   }
 
   #page(level: number): Page {

@@ -1,6 +1,7 @@
 import { array, assert, property } from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Bucket } from '../../../../src/storage/bbolt/index.ts';
+import { PageReader } from '../../../../src/storage/bbolt/page-reader.ts';
 import { DamagedFile } from '../../../support/bbolt/damage.ts';
 import { anyKey, anyKeys, anyOptions, databaseOf, fileWith, type Tree } from '../../../support/bbolt/trees.ts';
 
@@ -34,6 +35,19 @@ describe('a cursor', () => {
       }),
       { numRuns: 60 },
     );
+  });
+
+  it('a cursor that seeks all keys in order reads no more pages than a scan', () => {
+    const keys = Array.from({ length: 2000 }, (_, at) => at.toString(16).padStart(4, '0'));
+    const bucket = bucketWith(Object.fromEntries(keys.map((key) => [key, key.repeat(20)])));
+    const load = vi.spyOn(PageReader.prototype, 'load');
+    onTestFinished(() => load.mockRestore());
+    expect([...bucket.leaves()].length).toBeGreaterThan(10);
+    const pages = load.mock.calls.length;
+    load.mockClear();
+    const cursor = bucket.cursor();
+    expect(keys.every((key) => cursor.find(Buffer.from(key, 'hex')))).toBe(true);
+    expect(load).toHaveBeenCalledTimes(pages);
   });
 
   it('a cursor stops at the end of its bucket and stays there', () => {
