@@ -14,6 +14,8 @@ import type { TemporarySnapshots } from './temporary-snapshots.ts';
 const MAX_DOWNLOADS = 4;
 /** The memory for the keys of one listing. A rollback lists two revisions at the same time. */
 const LISTING_BYTES = 8 * 1024 * 1024;
+/** A page ends with the key that reaches this size. */
+const PAGE_BYTES = 32 * 1024;
 
 /** Commands that read a small history do not need the code for database files. */
 const loadReaders = () => import('../../offline/snapshot/index.ts');
@@ -115,12 +117,22 @@ export async function hasRevision(database: Database, revision: bigint): Promise
   return revision >= compacted && revision <= last;
 }
 
-/** Yields the keys of a range at a revision, as pages of one key. Each call scans the whole file. */
+/** Yields the keys of a range at a revision, in small pages. Each call scans the whole file. */
 export async function* snapshotPages(
   database: Database,
   options: { readonly range: KeyRange; readonly revision: bigint; readonly signal: AbortSignal | undefined },
   matches: (key: Uint8Array) => boolean = () => true,
 ): AsyncGenerator<readonly KeyValue[], undefined> {
-  for await (const live of (await loadReaders()).liveKeys(database, { ...options, budget: LISTING_BYTES }))
-    if (matches(live.key)) yield [live.read()];
+  let page: KeyValue[] = [];
+  let bytes = 0;
+  for await (const live of (await loadReaders()).liveKeys(database, { ...options, budget: LISTING_BYTES })) {
+    if (!matches(live.key)) continue;
+    page.push(live.read());
+    bytes += live.key.length + live.valueSize;
+    if (bytes < PAGE_BYTES) continue;
+    yield page;
+    page = [];
+    bytes = 0;
+  }
+  if (page.length > 0) yield page;
 }

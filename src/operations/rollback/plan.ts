@@ -97,6 +97,8 @@ export async function planRollback(
   /** The keys that already have the target value and lack only their lease. */
   const lackingLease = new Set<string>();
   const laterRevisions = new Set<bigint>();
+  /** One item for each lease, so that the plan need not be read for them. */
+  const leases = new Map<bigint, Pick<Change, 'lease'>>();
   const locks: Skipped[] = [];
   const doubts: Warning[] = [];
   const reader = new PastReader(store, { past, signal });
@@ -112,12 +114,15 @@ export async function planRollback(
     if (dropExpiredLeases && current?.lease === 0n && wanted !== undefined && equalBytes(current.value, wanted.value))
       lackingLease.add(latin1(key));
     (isModified || change.modRevision > modifiedAfter ? modified : unmodified).push(change);
+    leases.set(lease, { lease });
     for (const revision of difference.laterRevisions) laterRevisions.add(revision);
   });
-  const expired = await expiredLeases({ ...store, onLeases }, unmodified.items(), modified.items());
+  const expired = await expiredLeases({ ...store, onLeases }, leases.values());
   // Leave out the keys that an earlier run has already restored without their expired lease.
   const open = (list: SpooledList<Change>): List<Change> =>
-    list.items().filter(({ key, lease }) => !(expired.has(lease) && lackingLease.has(latin1(key))));
+    expired.size === 0
+      ? list.items()
+      : list.items().filter(({ key, lease }) => !(expired.has(lease) && lackingLease.has(latin1(key))));
   const { changes, skipped, permanent } = withoutExpired(open(unmodified), expired, dropExpiredLeases);
   const conflicts = Array.from(open(modified), ({ key }): Skipped => ({ key: Buffer.from(key), reason: 'modified' }));
   // The store's own revision may be compacted by now, so that only the reader's snapshot has it.

@@ -32,15 +32,16 @@ export async function eachChange(database: Database, options: Options, visit: Vi
     revision.isTombstone ? withPrevious === 'all' : !keyValue.isFirstVersion;
   const cursor = database.bucket(KEY_BUCKET)?.cursor();
   if (cursor === undefined) return;
+  const ofWanted = { ...options, skipsBefore: firstRevision };
   // Most keys of a large database are written once. A first pass finds the others, whose places must be remembered.
   const isRewritten = withPrevious && new Uint8Array(MARKS);
   if (isRewritten) {
-    await eachRecord(database, options, (key, _size, record) => {
+    await eachRecord(database, ofWanted, (key, _size, record) => {
       if (needsPrevious(record) && isWanted(record.revision.main)) isRewritten[crc32c(key) % MARKS] = 1;
     });
   }
   const places = new Map<string, { readonly main: bigint; readonly sub: bigint }>();
-  await eachRecord(database, options, (key, _size, record) => {
+  await eachRecord(database, withPrevious ? options : ofWanted, (key, _size, record) => {
     const { main, sub, isTombstone } = record.revision;
     const id = isRewritten?.[crc32c(key) % MARKS] === 1 ? key.toString('latin1') : undefined;
     if (isWanted(main)) {
