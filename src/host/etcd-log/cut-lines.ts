@@ -7,6 +7,7 @@ const MIN_TELLING_LENGTH = 12;
 const OPENING = /^(?:[Ff]ailed to |cannot |could not |error )/;
 /** What less, systemctl and people put in the place of the rest. */
 const CUT_MARK = /\s?(?:>|…|\.\.\.)$/;
+const MAX_MARK_LENGTH = ' ...'.length;
 /** The parts of a pattern that are not literal text. */
 const SYNTAX = /\\[a-zA-Z]|\[[^\]]*\]|\{[\d,]+\}|\(\?(?::|<?[!=])|(?<!\\)[()|^$.*+?]/;
 
@@ -16,9 +17,13 @@ const phrases = Object.values(rules)
   .filter((phrase) => phrase.length > MIN_TELLING_LENGTH);
 const MAX_PHRASE_LENGTH = Math.max(...phrases.map(({ length }) => length));
 const byBeginning = new Map<string, Set<string>>();
+/** The last characters of each phrase, for each place at which it can be cut. One look-up rules out most lines. */
+const possibleEnds = new Set<string>();
 for (const phrase of phrases) {
   const beginning = phrase.slice(0, MIN_TELLING_LENGTH);
   byBeginning.getOrInsert(beginning, new Set()).add(phrase);
+  for (let end = MIN_TELLING_LENGTH; end <= phrase.length; end++)
+    possibleEnds.add(phrase.slice(end - MIN_TELLING_LENGTH, end));
 }
 
 /**
@@ -27,7 +32,9 @@ for (const phrase of phrases) {
  */
 export function completionsOf(line: string): string[] {
   const tail = line.slice(-MAX_PHRASE_LENGTH);
-  const end = tail.replace(CUT_MARK, '');
+  const markLength = CUT_MARK.exec(tail.slice(-MAX_MARK_LENGTH))?.[0].length ?? 0;
+  const end = tail.slice(0, tail.length - markLength);
+  if (!possibleEnds.has(end.slice(-MIN_TELLING_LENGTH))) return [];
   for (let at = 0; at <= end.length - MIN_TELLING_LENGTH; at++) {
     if (at > 0 && !' "('.includes(end.charAt(at - 1))) continue;
     const candidates = byBeginning.get(end.slice(at, at + MIN_TELLING_LENGTH));

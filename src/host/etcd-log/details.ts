@@ -60,12 +60,22 @@ export function detailsOf(entry: Entry): Details {
   return Object.fromEntries(Object.entries(details).flatMap(([name, value]) => (value ? [[name, safe(value)]] : [])));
 }
 
+const DURATION_FIELDS = ['took', 'time spent', 'exceeded-duration', 'clock-drift', 'duration'];
+const DURATION_PART = /([\d.]+)(ms|h|m|s)/g;
+
 export function durationMsOf(entry: Entry): number | undefined {
-  const names = ['took', 'time spent', 'exceeded-duration', 'clock-drift', 'duration'];
-  const text = find(entry, names, /(?:too long \(|too long \[|duration of |timeout for |too high \[)(\d[\d.hms]*)/);
+  const text = find(
+    entry,
+    DURATION_FIELDS,
+    /(?:too long \(|too long \[|duration of |timeout for |too high \[)(\d[\d.hms]*)/,
+  );
   if (text === undefined) return undefined;
-  const parts = [...text.slice(0, 40).matchAll(/([\d.]+)(ms|h|m|s)/g)];
-  return parts.reduce((sum, [, count, unit = '']) => sum + Number(count) * (UNITS_MS[unit] ?? 0), 0);
+  const head = text.slice(0, 40);
+  let sum = 0;
+  // `matchAll` would copy the pattern for each line.
+  for (let part = DURATION_PART.exec(head); part !== null; part = DURATION_PART.exec(head))
+    sum += Number(part[1]) * (UNITS_MS[part[2] ?? ''] ?? 0);
+  return sum;
 }
 
 export function responseBytesOf({ fields, text }: Entry): number {

@@ -81,4 +81,4 @@ export class EntryReader {
 
 /** etcd 3.3 does not escape a key that looks like the beginning of an entry, so a line with a key is not split. */
 const mayHoldSeveral = (text: string): boolean =>
-  text.includes('"level', 12) || text.includes('\\"level', 12) || (text.includes(' | ', 60) && !text.includes('key:'));
+  text.includes('"level', 12) || (text.includes(' | ', 60) && !text.includes('key:'));

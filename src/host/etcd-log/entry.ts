@@ -70,12 +70,14 @@ export function parseEntry({ text, program, priority }: Unwrapped): Entry {
   return plainEntry(isEtcd ? 'etcd' : 'unknown', level, text.slice(at));
 }
 
+const messageOf = (text: string): string => text.slice(0, MAX_TEXT_LENGTH).trim();
+
 const plainEntry = (writer: Entry['writer'], level: Level | undefined, text: string): Entry => ({
   writer,
   level,
   timeMs: undefined,
   lacksZone: false,
-  text: text.slice(0, MAX_TEXT_LENGTH).trim(),
+  text: messageOf(text),
   fields: NO_FIELDS,
   prefix: '',
   isCut: false,
@@ -91,12 +93,16 @@ function formatted(text: string): Entry | undefined {
   const old = CAPNSLOG.exec(head) ?? RAFT.exec(head);
   if (old !== null) {
     const [all, time = '', level, module = ''] = old;
-    const entry = plainEntry(
-      CLIENT.test(module) ? 'other' : 'etcd',
-      levelOf(level),
-      text.slice(old.index + all.length),
-    );
-    return { ...entry, timeMs: parseFullTime(time), lacksZone: !hasZone(time), prefix: text.slice(0, old.index) };
+    return {
+      writer: CLIENT.test(module) ? 'other' : 'etcd',
+      level: levelOf(level),
+      timeMs: parseFullTime(time),
+      lacksZone: !hasZone(time),
+      text: messageOf(text.slice(old.index + all.length)),
+      fields: NO_FIELDS,
+      prefix: text.slice(0, old.index),
+      isCut: false,
+    };
   }
   const columns = ZAP_CONSOLE.exec(head);
   if (columns !== null) return zapConsole(text, columns);

@@ -1,5 +1,5 @@
 /** Keeps a run's warnings and errors in etcd's own words, whether or not a rule knows them. */
-import { durationMsOf, peerOf } from './details.ts';
+import { peerOf } from './details.ts';
 import type { Entry } from './entry.ts';
 import type { Mutable } from './events.ts';
 import type { ErrorLine, Position } from './log.ts';
@@ -47,7 +47,7 @@ export class RunErrors {
     return fieldText(fields['error']) || (latest?.text ?? text);
   }
 
-  add(entry: Entry, match: Match | undefined, position: Position): void {
+  add(entry: Entry, match: Match | undefined, position: Position, longestMs: number | undefined): void {
     const rule = match?.rule === undefined ? undefined : match.name;
     if (rule === undefined && entry.level !== 'fatal' && (match !== undefined || !isProblem(entry))) return;
     const isRepetitive =
@@ -56,7 +56,6 @@ export class RunErrors {
       ? `${rule} ${match?.rule?.per === 'peer' ? peerOf(entry) : ''}`
       : entry.text.slice(0, 160).replace(/\b[\da-f]{8,}\b|\d+/g, '');
     const known = this.#lines.get(kind);
-    const longestMs = durationMsOf(entry);
     if (known !== undefined) {
       if ((longestMs ?? 0) > (known.longestMs ?? 0)) Object.assign(known, wordsOf(entry), { longestMs });
       known.count++;

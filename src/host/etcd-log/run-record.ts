@@ -64,7 +64,8 @@ export class RunRecord {
   readonly #settings = new RunSettings();
   #lastEntries: { text: string; position: Position }[] = [];
   #lastRoutine: { text: string; position: Position } | undefined;
-  #endsWithAnswer = false;
+  /** The last line that is no routine line, if it reports a slow request. */
+  #lastRequest: Entry | undefined;
   /** The event of the last line, if the line has no level. It explains the end, if no other line follows. */
   #lastWords: LogEvent | undefined;
   /** Whether the stack of a crash has shown where in etcd it happened. */
@@ -135,10 +136,13 @@ export class RunRecord {
       this.#defragmented = position;
     if (match?.rule?.needsFullDatabase && !reachesQuota(entry, this.identity.quotaBytes)) return;
     if (entry.writer !== 'other' && match?.rule === undefined) this.#settings.add(entry);
+    const durationMs = match?.marker === undefined || entry.level === 'fatal' ? durationMsOf(entry) : undefined;
     // A shutdown breaks connections and requests, but etcd also closes its listeners before it says why it cannot start.
-    if (!this.hasEnded || (this.ending.kind === 'closed' && !this.wasReady)) this.#errors.add(entry, match, position);
-    if (match?.rule?.implies !== undefined) this.#count(match.rule.implies, entry, position);
-    const event = match?.rule === undefined ? undefined : this.#count(match.name, entry, position, match.isCut);
+    if (!this.hasEnded || (this.ending.kind === 'closed' && !this.wasReady))
+      this.#errors.add(entry, match, position, durationMs);
+    if (match?.rule?.implies !== undefined) this.#count(match.rule.implies, entry, position, durationMs);
+    const event =
+      match?.rule === undefined ? undefined : this.#count(match.name, entry, position, durationMs, match.isCut);
     // A fault of a peer or a caller never ends the process.
     const canEnd = match?.rule?.effect === 'fault' && match.rule.problem === undefined && match.rule.per === undefined;
     this.#lastWords = entry.level === undefined && canEnd ? event : undefined;
@@ -171,7 +175,7 @@ export class RunRecord {
       if (match.name !== 'client-request') this.#lastRoutine = kept;
       return;
     }
-    this.#endsWithAnswer = match?.name === 'slow-request' && isQuorumRead(entry);
+    this.#lastRequest = match?.name === 'slow-request' ? entry : undefined;
     if (match?.marker?.step !== 0 && this.#lastEntries.push(kept) > MAX_LAST_LINES) this.#lastEntries.shift();
   }
 
@@ -265,7 +269,13 @@ export class RunRecord {
     if (peer !== undefined && problems.includes('peer')) this.#peers.noteReturn(peer, position);
   }
 
-  #count(name: RuleName, entry: Entry, position: Position, isCut: boolean = false): LogEvent | undefined {
+  #count(
+    name: RuleName,
+    entry: Entry,
+    position: Position,
+    durationMs: number | undefined,
+    isCut: boolean = false,
+  ): LogEvent | undefined {
     const rule: Rule = rules[name];
     const subject = rule.per && (rule.per === 'peer' ? peerOf(entry) : callerOf(entry));
     if (rule.problem === 'peer' && this.#peers.isLateProbe(entry, subject, position)) return undefined;
@@ -291,7 +301,6 @@ export class RunRecord {
     }
     if (name === 'slow-request')
       event.largestResponseBytes = Math.max(event.largestResponseBytes ?? 0, responseBytesOf(entry));
-    const durationMs = durationMsOf(entry);
     if (durationMs !== undefined) event.longestMs = Math.max(event.longestMs ?? 0, durationMs);
     return event;
   }
@@ -318,7 +327,7 @@ export class RunRecord {
       units: [...this.#units],
       restartsBefore: this.restartsBefore,
       wasReady: this.wasReady,
-      endsWithAnswer: this.#endsWithAnswer,
+      endsWithAnswer: this.#lastRequest !== undefined && isQuorumRead(this.#lastRequest),
       ending,
       exit: this.exit,
       isLastOfBoot: this.isLastOfBoot,

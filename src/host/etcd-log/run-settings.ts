@@ -39,9 +39,10 @@ export class RunSettings {
     // A log that begins in the middle of a start lacks the settings, but may have this line.
     if (!this.values.has('advertise-client-urls'))
       this.#set('advertise-client-urls', PUBLISHED.exec(text)?.[1]?.replaceAll(' ', ','));
-    const [, side, address = fieldText(fields['address'])] = LISTENER.exec(text) ?? [];
-    if ((side === 'client' || side === 'peer') && address !== '' && this.#addresses[side].size < MAX_ADDRESSES)
-      this.#addresses[side].add(quoteLine(address));
+    const [, side, named] = LISTENER.exec(text) ?? [];
+    if (side !== 'client' && side !== 'peer') return;
+    const address = named ?? fieldText(fields['address']);
+    if (address !== '' && this.#addresses[side].size < MAX_ADDRESSES) this.#addresses[side].add(quoteLine(address));
   }
 
   #addArguments(words: readonly string[]): void {

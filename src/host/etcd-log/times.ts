@@ -3,15 +3,29 @@ import { monthOf } from './months.ts';
 
 /** ISO 8601, and its variants with a space, slashes or a decimal comma. */
 export const FULL_TIME = String.raw`\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d{1,9})?(?:Z|[+-]\d\d:?\d\d)?`;
-const TIME_PARTS = /^(\d{4}).(\d\d).(\d\d).(\d\d:\d\d:\d\d)(?:[.,](\d{1,3})\d*)?(?:([+-]\d\d):?(\d\d))?/;
+const TIME_PARTS = /^(\d{4}.\d\d.\d\d.\d\d:\d\d):([0-5]\d)(?:[.,](\d{1,3})\d*)?([+-]\d\d:?\d\d)?/;
 const DAY_MS = 24 * 3600 * 1000;
 const YEAR_10000_MS = Date.UTC(10_000, 0);
 
+/** `Date.parse` is slow, and most lines of a long log have the minute of the line before them. */
+let latest = { minute: '', zone: '', timeMs: Number.NaN };
+
+function parseMinute(minute: string, zone: string): number {
+  if (minute === latest.minute && zone === latest.zone) return latest.timeMs;
+  const [year, month, day, clock] = [minute.slice(0, 4), minute.slice(5, 7), minute.slice(8, 10), minute.slice(11)];
+  latest = {
+    minute,
+    zone,
+    timeMs: Date.parse(`${year}-${month}-${day}T${clock}${zone.slice(0, 3)}:${zone.slice(-2)}`),
+  };
+  return latest.timeMs;
+}
+
 /** Returns milliseconds since 1970. A time without a zone is read as UTC. */
 export function parseFullTime(text: string): number | undefined {
-  const [, year, month, day, clock, fraction = '', hours = '+00', minutes = '00'] = TIME_PARTS.exec(text) ?? [];
-  if (year === undefined) return undefined;
-  return Date.parse(`${year}-${month}-${day}T${clock}.${fraction.padEnd(3, '0')}${hours}:${minutes}`) || undefined;
+  const [, minute, seconds, fraction = '', zone = '+0000'] = TIME_PARTS.exec(text) ?? [];
+  if (minute === undefined) return undefined;
+  return parseMinute(minute, zone) + 1000 * Number(seconds) + Number(fraction.padEnd(3, '0')) || undefined;
 }
 
 /** Whether a time is missing, or within the years that a log can have. */

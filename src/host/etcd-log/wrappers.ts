@@ -1,4 +1,5 @@
 /** Removes the layers that runtimes, the journal, log viewers and people put around a line. */
+import { isObject } from '../../base/is-object.ts';
 import { numberOf } from '../../base/number-of.ts';
 import { FULL_TIME, hasZone, parseFullTime, parseSyslogTime } from './times.ts';
 
@@ -33,9 +34,12 @@ const MAX_LAYERS = 8;
 const DECORATION = /(?:\p{Cc}|#033|\\u001b|\\x1b|\^\[|\ufffd)\[[\d;]{0,20}[mK]|\[[\d;]{1,12}m(?![\w\]])|[\0\ufeff]/gu;
 const MAY_BE_DECORATED = /[^ -Z\\-~]|\[[\d;]*[mK]/;
 
+/** The beginning of a line as etcd's loggers write it. No layer has to be looked for in such a line. */
+const BARE_LINE = /^(?:\{"level"|\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{6} [CEWNID] \| )/;
+
 export function unwrap(raw: string, nowMs: number): Unwrapped {
   const line: Unwrapped = { text: plain(raw), origin: '' };
-  for (let depth = 0; depth < MAX_LAYERS && !line.text.startsWith('{"level"'); depth++)
+  for (let depth = 0; depth < MAX_LAYERS && !BARE_LINE.test(line.text); depth++)
     if (!LAYERS.some((layer) => layer(line, nowMs))) break;
   return line;
 }
@@ -74,7 +78,7 @@ export function parseObject(text: string): Record<string, unknown> | undefined {
   if (!text.endsWith('}')) return undefined;
   try {
     const value: unknown = JSON.parse(text);
-    return typeof value === 'object' && value !== null ? { ...value } : undefined;
+    return isObject(value) ? value : undefined;
   } catch {
     return undefined;
   }

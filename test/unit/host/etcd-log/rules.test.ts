@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { assess, type RuleName } from '../../../../src/host/etcd-log/index.ts';
 import { isRuleName } from '../../../../src/host/etcd-log/match.ts';
 import { rules } from '../../../../src/host/etcd-log/rules.ts';
@@ -201,4 +201,20 @@ describe('which lines are a problem', () => {
     expect(run).toMatchObject({ ending: { kind: 'open' }, events: [{ rule: 'slow-request', count: 2 }] });
     expect(JSON.stringify(run)).not.toContain('bootstrapped');
   });
+});
+
+it('a message that repeats with other long numbers is compared with the rules only once', async () => {
+  const log = Array.from(
+    { length: 100 },
+    (_, at) => `2030-01-01 00:00:00.000000 I | mvcc: store.index: compact ${7_000_000 + at}\n`,
+  );
+  const test = vi.spyOn(RegExp.prototype, 'test');
+  onTestFinished(() => test.mockRestore());
+  expect((await onlyMember(log.join(''))).runs).toMatchObject([{ etcdLineCount: 100 }]);
+  expect(test.mock.contexts.filter((pattern) => String(pattern).includes('tocommit'))).toHaveLength(1);
+});
+
+it('no rule depends on a number of five or more digits, which the rules see as zeros', () => {
+  const longNumber = /\d{5}|\{(?:[5-9]|\d\d)/;
+  expect(Object.entries(rules).filter(([, { pattern }]) => longNumber.test(pattern.source))).toEqual([]);
 });

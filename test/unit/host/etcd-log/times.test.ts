@@ -1,5 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { LineTimes } from '../../../../src/host/etcd-log/line-times.ts';
+import { parseFullTime } from '../../../../src/host/etcd-log/times.ts';
 import { unwrap } from '../../../../src/host/etcd-log/wrappers.ts';
 import { runCli } from '../../../support/cli.ts';
 
@@ -63,4 +64,10 @@ it.each(['2027-01-10', '2027-07-10'])('on %s, each time without a zone gets the 
     });
     expect(utc).toEqual(['11:00', '10:00', '00:50', '01:10', '01:20']);
   }
+});
+
+it('times within one minute keep their own seconds and zones', () => {
+  const times = ['00:01Z', '00:59.5Z', '00:59.123456+02:00', '00:00-0330', '00:02Z', '01:02Z'];
+  for (const time of times.map((end) => `2030-05-06T07:${end}`)) expect(parseFullTime(time)).toBe(Date.parse(time));
+  for (const time of ['2030-05-06T07:01:60Z', '2030-13-06T07:01:02Z']) expect(parseFullTime(time)).toBeUndefined();
 });
