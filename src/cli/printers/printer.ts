@@ -34,8 +34,8 @@ export interface Printer {
   decodedChanges(update: WatchUpdate, decode: Decoder, now: Date, isFromRead?: boolean): void;
   /** `snapshot diff` with the lines of each value that changed. */
   decodedDiff(changes: readonly KeyChange[], decode: Decoder): void;
-  /** Prints Kubernetes objects as manifests for kubectl. `manifestBytes` makes the text of each. */
-  decodedManifests(objects: readonly Uint8Array[]): void;
+  /** Prints Kubernetes objects as manifests for kubectl. `manifestText` makes the text of each. */
+  decodedManifests(objects: Iterable<Uint8Array>): void;
 
   leaseGrant(response: pb.LeaseGrantResponse): void;
   leaseRevoke(id: bigint, response: pb.LeaseRevokeResponse): void;

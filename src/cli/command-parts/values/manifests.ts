@@ -10,6 +10,8 @@ import {
   type PrintedFlags,
   type ShellCommand,
 } from '../../../base/index.ts';
+import { Spool } from '../../../base/files/spool.ts';
+import { type Packing, SpooledList } from '../../../base/files/spooled-list.ts';
 import { OperationError } from '../../../base/operation-error.ts';
 import {
   type EncryptionConfig,
@@ -40,18 +42,24 @@ import type { PrintRange } from './print.ts';
 import { deletedBeforeWarning, namespaceInHistory, objectsInHistory } from './deleted-objects.ts';
 import { clusterCheck, createCommand, needsOwnManifests, rebindCommand, restoreCommands } from './restore-commands.ts';
 import { isPersonAtShell } from '../../io/audience.ts';
-import { manifestBytes } from '../../printers/decoded/manifests.ts';
+import { manifestText } from '../../printers/decoded/manifests.ts';
+import { spoolOptions } from '../../io/spooled-output.ts';
 import { safeFor } from '../../io/terminal-text.ts';
 
 const MAX_LISTED_NAMES = 10;
 
-/**
- * Returns the text of an object, and the facts that the advice needs.
- * @param format undefined for the script of --field-managers
- */
-const keptOf = ({ manifest, stored, release }: Built, format: string | undefined) => ({
-  text:
-    format === undefined ? Buffer.from(fieldManagerCall(stored, manifest, release)) : manifestBytes(manifest, format),
+const textPacking: Packing<Uint8Array> = {
+  pack: (text) => ({ bytes: [text], numbers: [] }),
+  unpack: (fields) => fields.bytes(),
+};
+
+/** @param format undefined for the script of --field-managers */
+const textOf = ({ manifest, stored, release }: Built, format: string | undefined): string =>
+  format === undefined ? fieldManagerCall(stored, manifest, release) : manifestText(manifest, format);
+
+/** Returns the index of an object's text, and the facts that the advice needs. */
+const keptOf = ({ manifest, stored }: Built, textIndex: number) => ({
+  textIndex,
   isApplied: isApplied(stored),
   isNamespace: manifest['kind'] === 'Namespace',
   volume: claimedVolumeOf(stored),
@@ -82,8 +90,14 @@ export function manifestPrinter(
         : await objectsInHistory(source, selection, encryption);
       throw notFound(selection?.namespace, source, hints);
     }
+    // Nothing is printed before the last object is checked, so the texts of many objects wait in a temporary file.
+    using spool = new Spool(spoolOptions(context.io));
+    const spooled = new SpooledList(textPacking, spool);
     const manifests = await buildManifests({ ...source, encryption }, kvs, {
-      keep: (built) => keptOf(built, values.isFieldManagers ? undefined : context.settings.format),
+      keep(built) {
+        spooled.push(Buffer.from(textOf(built, values.isFieldManagers ? undefined : context.settings.format)));
+        return keptOf(built, spooled.length - 1);
+      },
       isWholeNamespace: namespace !== undefined,
       targetRelease: releaseHas(found, 'serverSideApply') ? found : undefined,
       mayBeNewer: givenRelease === undefined,
@@ -96,19 +110,11 @@ export function manifestPrinter(
       ];
       throw new OperationError(error.reason, error.message, { details, cause: error });
     });
+    const texts = spooled.items().pick(Uint32Array.from(manifests.objects, ({ textIndex }) => textIndex));
     const release = manifests.release ?? found;
     const command = (form: PrintedFlags): ShellCommand =>
       source.command({ ...form, ...(!isSimple && { writeOut: 'simple' }) });
-    if (values.isFieldManagers)
-      return context.io.stdout.write(
-        safeFor(
-          context.io.stdout,
-          fieldManagerScript(
-            manifests.objects.map(({ text }) => text.toString()),
-            manifests.release,
-          ),
-        ),
-      );
+    if (values.isFieldManagers) return printScript(context, texts, manifests.release);
     const notes = [
       ...manifests.warnings,
       ...omissionLines(manifests),
@@ -123,13 +129,18 @@ export function manifestPrinter(
     if (steps.length > 0 && !source.isSnapshot)
       steps.push(...clusterCheck(context, await clusterUid(source.store, encryption)));
     printNotes(context, [...notes, ...steps]);
-    context.print.decodedManifests(manifests.objects.map(({ text }) => text));
+    context.print.decodedManifests(texts);
     if (manifests.unknownFields.length > 0)
       throw commandError('the manifests are incomplete', [
         ...manifests.unknownFields,
         hint`--raw prints an object with all its fields`,
       ]);
   };
+}
+
+function printScript({ io }: Context, calls: Iterable<Uint8Array>, release: KubernetesRelease | undefined): void {
+  const lines = Array.from(calls, (call) => Buffer.from(call).toString());
+  io.stdout.write(safeFor(io.stdout, fieldManagerScript(lines, release)));
 }
 
 const othersHint = (read: ObjectSource): Message =>

@@ -5,27 +5,18 @@ import { collectGarbage } from '../../../base/process/garbage.ts';
 import type { Sink } from '../sink.ts';
 import { yamlText } from './yaml-text.ts';
 
-/** Many small buffers that live among short-lived strings would take twice their size. */
-const BLOCK_BYTES = 1024 * 1024;
-let free = Buffer.alloc(0);
-
 /** Returns what `decodedManifests` takes for one object. */
-export function manifestBytes(manifest: JsonObject, format: string): Buffer {
-  const text = format === 'json' ? formatJson(manifest) : yamlText(manifest);
-  const length = Buffer.byteLength(text);
-  if (length > free.length) free = Buffer.allocUnsafeSlow(Math.max(length, BLOCK_BYTES));
-  const bytes = free.subarray(0, free.write(text));
-  free = free.subarray(length);
-  return bytes;
-}
+export const manifestText = (manifest: JsonObject, format: string): string =>
+  format === 'json' ? formatJson(manifest) : yamlText(manifest);
 
-/** The written chunks are garbage, which would otherwise double the memory. */
+/** The written chunks are garbage, which would otherwise take as much memory as the whole output. */
 const OBJECTS_PER_COLLECTION = 10_000;
 
-export function writeJoined(sink: Sink, objects: readonly Uint8Array[], separator: string): void {
-  for (const [at, object] of objects.entries()) {
-    if (at > 0) sink.text(separator);
+export function writeJoined(sink: Sink, objects: Iterable<Uint8Array>, separator: string): void {
+  let count = 0;
+  for (const object of objects) {
+    if (count > 0) sink.text(separator);
     sink.bytes(object);
-    if ((at + 1) % OBJECTS_PER_COLLECTION === 0) collectGarbage();
+    if (++count % OBJECTS_PER_COLLECTION === 0) collectGarbage();
   }
 }

@@ -1,5 +1,6 @@
 /** A snapshot is ordered by revision, so each scan reads the whole file. */
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { TemporarySpace } from '../../../../../src/base/files/temporary-space.ts';
 import { Bucket } from '../../../../../src/storage/bbolt/bucket.ts';
 import { runOffline } from '../../../../support/cli.ts';
 import { History } from '../../../../support/offline/history.ts';
@@ -52,4 +53,25 @@ it('snapshot get --manifest of a namespace finds its volumes and the release of 
   expect(out.match(/^kind: PersistentVolume$/gm)).toHaveLength(2);
   expect(err).toContain('dryRun=All');
   expect(scans).toBe(1);
+});
+
+it('the manifests of many megabytes wait in a temporary file, and are printed in the order of their creation', async () => {
+  const history = new History();
+  const names = Array.from({ length: 10 }, (_, at) => `c${at}`);
+  const dataOf = (name: string) => ({ text: name.repeat(500_000) });
+  for (const name of names) {
+    const map = object('ConfigMap', { name, namespace: 'shop' }, { data: dataOf(name) });
+    history.commit([[`/registry/configmaps/shop/${name}`, map]]);
+  }
+  history.commit([['/registry/namespaces/shop', object('Namespace', { name: 'shop' })]]);
+  const path = scratch.put('large.db', withDigest(databaseOf(history)));
+  const createFile = vi.spyOn(TemporarySpace.prototype, 'create');
+  onTestFinished(() => createFile.mockRestore());
+  const args = ['snapshot', 'get', path, '/registry/', '--prefix', '--manifest', '-w', 'json'];
+  const { out } = await runOffline('etcdutl', args);
+  expect(createFile).toHaveBeenCalledOnce();
+  expect(JSON.parse(out).items).toMatchObject([
+    { kind: 'Namespace' },
+    ...names.map((name) => ({ metadata: { name }, data: dataOf(name) })),
+  ]);
 });
