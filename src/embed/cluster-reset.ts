@@ -1,4 +1,5 @@
 import { messageOf } from '../base/index.ts';
+import type { List } from '../base/list.ts';
 import { etcdErrors } from '../protocol/wire/etcd-error.ts';
 import { AlarmRequest_AlarmAction, AlarmType } from '../protocol/wire/index.ts';
 import type { Caller, Member } from '../server/member/index.ts';
@@ -33,9 +34,9 @@ const MAX_ATTEMPTS = 4;
  */
 export class ClusterReset {
   readonly #parts: ResetParts;
-  readonly #keys: readonly KeyAndValue[];
+  readonly #keys: List<KeyAndValue>;
 
-  constructor(parts: ResetParts, keys: readonly KeyAndValue[]) {
+  constructor(parts: ResetParts, keys: List<KeyAndValue>) {
     this.#parts = parts;
     this.#keys = keys;
   }

@@ -1,5 +1,6 @@
 import type { Etcd3 } from 'etcd3';
 import { type LogEvent, messageOf } from '../base/index.ts';
+import type { List } from '../base/list.ts';
 import { openEtcd } from '../library/open.ts';
 import type { Address } from '../protocol/grpc/index.ts';
 import type { Login } from '../library/index.ts';
@@ -37,7 +38,7 @@ export interface ClusterParts {
   readonly nodes: ClusterNode[];
   readonly tls: ClientTls | undefined;
   readonly openEtcd3: OpenEtcd3;
-  readonly firstKeys: readonly KeyAndValue[];
+  readonly firstKeys: List<KeyAndValue>;
 }
 
 export class EmbeddedCluster implements Cluster {
@@ -45,7 +46,7 @@ export class EmbeddedCluster implements Cluster {
   readonly network: NamedNetwork;
   readonly #environment: ClusterEnvironment;
   readonly #openEtcd3: OpenEtcd3;
-  readonly #firstKeys: readonly KeyAndValue[];
+  readonly #firstKeys: List<KeyAndValue>;
   readonly #nodes: NodeList;
   readonly #poller: ClusterPoller;
   readonly #leaders: Leaders;

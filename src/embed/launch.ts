@@ -1,5 +1,6 @@
 import { randomBytes, randomInt } from 'node:crypto';
 import { messageOf, nextTurn, workError } from '../base/index.ts';
+import { List } from '../base/list.ts';
 import { withTimeLimit } from '../base/waiting/time-limit.ts';
 import { DEFAULT_MAX_REQUEST_BYTES } from '../server/member/index.ts';
 import type { EtcdPki } from '../server/pki/index.ts';
@@ -69,7 +70,7 @@ export interface LaunchDeps {
   /** The data directory belongs to the only member, instead of containing one directory per member. */
   readonly isSingleMember?: boolean;
   /** The keys to start with, for a caller that has read its data already. */
-  readonly firstKeys?: readonly KeyAndValue[] | undefined;
+  readonly firstKeys?: List<KeyAndValue> | undefined;
   /** Ends the reading and the writing of `data`, which can take long. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -120,8 +121,9 @@ export async function launch(options: ClusterOptions, deps: LaunchDeps): Promise
 const REQUEST_HEADER_BYTES = 1024;
 
 /** The cluster that the keys are from may have had a higher limit on its requests than the default. */
-function withRoomFor(entries: readonly KeyAndValue[], settings: Settings): Settings {
-  const largest = entries.reduce((most, { key, value }) => Math.max(most, key.length + value.length), 0);
+function withRoomFor(entries: List<KeyAndValue>, settings: Settings): Settings {
+  let largest = 0;
+  for (const { key, value } of entries) largest = Math.max(largest, key.length + value.length);
   const { maxRequestBytes = Math.max(DEFAULT_MAX_REQUEST_BYTES, largest + REQUEST_HEADER_BYTES) } = settings.limits;
   return { ...settings, limits: { ...settings.limits, maxRequestBytes } };
 }
@@ -173,7 +175,7 @@ async function newPki({ listen }: Settings): Promise<EtcdPki> {
 }
 
 async function keysOfData(options: ClusterOptions, signal: AbortSignal | undefined) {
-  if (options.data === undefined) return [];
+  if (options.data === undefined) return List.of<KeyAndValue>([]);
   const { firstKeys } = await import('./data/first-keys.ts');
   return (await firstKeys(options.data, { ...options, signal })).entries;
 }

@@ -12,6 +12,9 @@ import {
   statIfPermitted,
   utf8Encode,
 } from '../../base/index.ts';
+import { memorySpool, type Spool } from '../../base/files/spool.ts';
+import { type Packing, SpooledList } from '../../base/files/spooled-list.ts';
+import { List } from '../../base/list.ts';
 import { findMember, withKeysOf } from '../../offline/rescue/open-keys.ts';
 import {
   formatOf,
@@ -46,10 +49,12 @@ export type Mapping = Pick<ClusterOptions, 'flatten' | 'fromPrefix' | 'toPrefix'
 interface Reading extends Mapping, Pick<ClusterOptions, 'maxRequestBytes'> {
   readonly signal?: AbortSignal | undefined;
   readonly identity?: KeyFile | undefined;
+  /** Holds the keys of a snapshot, and must stay open while they are used. By default they are kept in memory. */
+  readonly spool?: Spool;
 }
 
 export interface FirstKeys {
-  readonly entries: readonly KeyAndValue[];
+  readonly entries: List<KeyAndValue>;
   /** Whether the keys are those of a snapshot or a data directory, and so may be the secrets of a real cluster. */
   readonly isFromDatabase: boolean;
 }
@@ -65,10 +70,9 @@ export async function firstKeys(data: NonNullable<ClusterOptions['data']>, optio
   if (fromPrefix === '' && toPrefix === '') return found;
   const prefixes = { fromPrefix: rawTextBytes(fromPrefix), toPrefix: rawTextBytes(toPrefix) };
   try {
-    const entries = found.entries.flatMap(({ key, value }) => {
-      const renamed = renamedKey(key, prefixes);
-      return renamed ? { key: renamed, value } : [];
-    });
+    const entries = found.entries
+      .filter(({ key }) => renamedKey(key, prefixes) !== undefined)
+      .map(({ key, value }) => ({ key: renamedKey(key, prefixes) ?? key, value }));
     requireSelected(entries.length, prefixes);
     return { ...found, entries };
   } catch (cause) {
@@ -86,7 +90,8 @@ async function keysOf(data: NonNullable<ClusterOptions['data']>, options: Readin
     options.signal?.throwIfAborted();
     return read(createReadStream(member?.database ?? data), data, options);
   }
-  return { entries: options.flatten ? flattened(data) : Object.entries(data).map(entryOf), isFromDatabase: false };
+  const entries = options.flatten ? flattened(data) : Object.entries(data).map(entryOf);
+  return { entries: List.of(entries), isFromDatabase: false };
 }
 
 function flattened(data: object): readonly KeyAndValue[] {
@@ -132,7 +137,7 @@ async function read(input: Readable, path: string | undefined, options: Reading)
       // with the same bytes as an archive.
       throw format === undefined ? cause : new Error(`it is ${format.name}`, { cause });
     });
-    return { entries, isFromDatabase: false };
+    return { entries: List.of(entries), isFromDatabase: false };
   } catch (cause) {
     throw new StartError(
       `data: cannot read ${path === undefined ? 'the snapshot' : quote(path)}: ${messageOf(cause)}`,
@@ -141,16 +146,24 @@ async function read(input: Readable, path: string | undefined, options: Reading)
   }
 }
 
-function keysOfSnapshot(source: SnapshotSource, { signal, identity }: Reading): Promise<readonly KeyAndValue[]> {
+const keyPacking: Packing<KeyAndValue> = {
+  pack: ({ key, value }) => ({ bytes: [key, value], numbers: [] }),
+  unpack: (fields) => ({ key: fields.bytes(), value: fields.bytes() }),
+};
+
+function keysOfSnapshot(
+  source: SnapshotSource,
+  { signal, identity, spool = memorySpool() }: Reading,
+): Promise<List<KeyAndValue>> {
   return withKeysOf(source, { lockTimeoutMs: LOCK_TIMEOUT_MS, signal, identity }, ({ files, path }) =>
     withDatabase(files, path, async (database) => {
       checkLimit(database.file.size(), inputLimits.testSnapshot);
-      const entries: KeyAndValue[] = [];
+      const entries = new SpooledList(keyPacking, spool);
       for await (const found of liveKeys(database, { signal })) {
-        const { value, lease } = found.read();
+        const { value, lease } = found.peek();
         if (!isLockKey(found.key, lease)) entries.push({ key: found.key, value });
       }
-      return entries;
+      return entries.items();
     }),
   );
 }

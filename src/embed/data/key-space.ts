@@ -1,5 +1,7 @@
 import { createHash } from 'node:crypto';
 import { allKeys, concatBytes, prefixRange, utf8Decode, utf8Encode } from '../../base/index.ts';
+import type { List } from '../../base/list.ts';
+import { collectGarbage } from '../../base/process/garbage.ts';
 import type { Caller, MemberApi } from '../../server/member/index.ts';
 import { rangeOf } from '../../server/api/index.ts';
 
@@ -10,11 +12,13 @@ export interface KeyAndValue {
 
 /** The maximum number of concurrent puts. */
 const PUTS_AT_ONCE = 100;
+/** A member copies a value several times on its way into the database, and most of those copies are garbage. */
+const PUTS_PER_COLLECTION = 100 * PUTS_AT_ONCE;
 
 /** Writes the keys in the given order. */
 export async function putKeys(
   { kv }: MemberApi,
-  entries: readonly KeyAndValue[],
+  entries: List<KeyAndValue>,
   caller: Caller,
   signal?: AbortSignal,
 ): Promise<void> {
@@ -22,7 +26,8 @@ export async function putKeys(
   for (let at = 0; at < entries.length; at += PUTS_AT_ONCE) {
     signal?.throwIfAborted();
     const some = entries.slice(at, at + PUTS_AT_ONCE);
-    await Promise.all(some.map(({ key, value }) => kv.put({ key, value, ...rest }, caller)));
+    await Promise.all(Array.from(some, ({ key, value }) => kv.put({ key, value, ...rest }, caller)));
+    if (at > 0 && at % PUTS_PER_COLLECTION === 0) collectGarbage();
   }
 }
 

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { type FileLock, notLocked, tryLockFile } from '../../base/files/file-lock.ts';
 import { nodeFiles } from '../../base/files/node-files.ts';
 import { discardTree } from '../../base/files/directories.ts';
+import { Spool } from '../../base/files/spool.ts';
 import { type FileSystem, isPowerShell, type Warning } from '../../base/index.ts';
 import { exposureWarnings, readText, writePrivateText } from '../../base/files/text-files.ts';
 import type { KeyFile } from '../../offline/snapshot/index.ts';
@@ -69,7 +70,9 @@ export async function startSandbox(options: SandboxOptions, signal?: AbortSignal
     checkKeptMembers(files, directory, options);
     const { certificates, clientCertAuth = true } = options;
     const pki = options.tls && !certificates ? await pkiIn(files, join(directory, 'pki')) : undefined;
-    const seed = options.data === undefined ? undefined : await readData(options.data, options, signal);
+    // A sandbox never returns to its first keys, so they are needed only until the members have them.
+    using spool = new Spool({ memoryBytes: DATA_MEMORY_BYTES });
+    const seed = options.data === undefined ? undefined : await readData(options.data, options, spool, signal);
     if (seed?.isFromDatabase) markPrivate(files, directory);
     const hasDefaultAuth = options.auth === undefined && needsAuth(files, directory, options);
     const password = options.auth || hasDefaultAuth ? passwordIn(files, join(directory, PASSWORD_FILE)) : undefined;
@@ -117,9 +120,9 @@ export async function startSandbox(options: SandboxOptions, signal?: AbortSignal
   }
 }
 
-async function readData(path: string, options: SandboxOptions, signal: AbortSignal | undefined) {
+async function readData(path: string, options: SandboxOptions, spool: Spool, signal: AbortSignal | undefined) {
   const { firstKeys } = await import('../data/first-keys.ts');
-  return firstKeys(path, { ...options, signal });
+  return firstKeys(path, { ...options, spool, signal });
 }
 
 /** Every account of this host can connect to the sandbox, although it may not read the snapshot that the keys are from. */
@@ -142,6 +145,8 @@ const NOT_LOCKED = notLocked('the data', 'a second sandbox in this directory wou
 const START_TIMEOUT_MS = 30_000;
 /** The start includes the writes of `data`, which take minutes for the largest snapshot. */
 const LOAD_TIMEOUT_MS = 30 * 60_000;
+/** Further keys of a snapshot wait in a temporary file. */
+const DATA_MEMORY_BYTES = 8 * 1024 * 1024;
 const PASSWORD_BYTES = 18;
 const PASSWORD_FILE = 'root-password';
 

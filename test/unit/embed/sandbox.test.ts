@@ -1,6 +1,7 @@
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { TemporarySpace } from '../../../src/base/files/temporary-space.ts';
 import { openClient } from '../../../src/client/index.ts';
 import { type SandboxOptions, startSandbox } from '../../../src/embed/sandbox/index.ts';
 import { startCluster, StartError } from '../../../src/embed/index.ts';
@@ -67,6 +68,24 @@ describe('a sandbox', () => {
       openClient,
     );
     expect(out).toHaveLength(1_900_001);
+  });
+
+  it('a sandbox has all keys of a snapshot that is too large to wait in memory, each with its own revision', async () => {
+    const history = new History();
+    const names = Array.from({ length: 150 }, (_, at) => String(100 + at));
+    for (const name of names) history.commit([[`/old/${name}`, name.repeat(25_000)]]);
+    const data = join(temporaryFolder('many-'), 'snapshot.db');
+    writeFileSync(data, withDigest(databaseOf(history)));
+    const createFile = vi.spyOn(TemporarySpace.prototype, 'create');
+    onTestFinished(() => createFile.mockRestore());
+    const sandbox = await startSandbox({ ...options, data, fromPrefix: '/old/', toPrefix: '/new/' });
+    onTestFinished(() => sandbox.stop());
+    expect(createFile).toHaveBeenCalledOnce();
+    const endpoints = `--endpoints=${sandbox.endpoints.join()}`;
+    const { out } = await runPatiently(['get', '--prefix', '/', '-w', 'json', endpoints], openClient);
+    expect(JSON.parse(out).kvs).toMatchObject(
+      names.map((name, at) => ({ key: btoa(`/new/${name}`), value: btoa(name.repeat(25_000)), mod_revision: 2 + at })),
+    );
   });
 
   it('a sandbox restarted with the same data directory keeps its data, certificates and password', async () => {
