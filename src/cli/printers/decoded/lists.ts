@@ -22,12 +22,11 @@ export function decodedJsonPrinter({ out }: PrinterOptions): Pick<Printer, Metho
       print((sink) => {
         for (const change of changes) sink.text(`${formatJson(differenceOf(change, decode))}\n`);
       }),
-    decodedManifests: (items) =>
-      print((sink) => {
-        sink.text('{"apiVersion":"v1","kind":"List","items":[');
-        writeJoined(sink, items, ',');
-        sink.text(']}\n');
-      }),
+    decodedManifests: (items) => {
+      out.write('{"apiVersion":"v1","kind":"List","items":[');
+      writeJoined(out, items, ',');
+      out.write(']}\n');
+    },
   };
 }
 
@@ -53,7 +52,7 @@ export function decodedYamlPrinter(
           sink.text(yamlText(differenceOf(change, decode)));
         }
       }),
-    decodedManifests: (objects) => print((sink) => writeJoined(sink, objects, '---\n')),
+    decodedManifests: (objects) => writeJoined(out, objects, '---\n'),
   };
 }
 

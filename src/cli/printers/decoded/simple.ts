@@ -33,7 +33,7 @@ export function decodedSimplePrinter(options: PrinterOptions): Pick<Printer, Met
       print((sink) => {
         for (const change of changes) sink.text(differenceText(change, decode, options));
       }),
-    decodedManifests: (objects) => print((sink) => writeJoined(sink, objects, '---\n')),
+    decodedManifests: (objects) => writeJoined(options.out, objects, '---\n'),
   };
 }
 
