@@ -41,8 +41,8 @@ const lowerOf = (a: Continuation | undefined, b: Continuation | undefined): Cont
   a === undefined || (b !== undefined && b.indent < a.indent) ? b : a;
 
 /**
- * A long list or a file with aliases cannot be cut into sections. A scalar takes up to 250 bytes while it is parsed, so
- * this many take about 1 GB.
+ * Some files cannot be cut into small sections, such as a file with aliases. A scalar takes up to 250 bytes while it is
+ * parsed, so this many take about 1 GB.
  */
 const MAX_VALUES = 4_000_000;
 /** Even an empty map takes as much memory as this many scalars. */

@@ -17,13 +17,22 @@ export function* yamlParts(text: string, onWarning: Warn): Generator<Part, undef
   });
   const names = new Set<string>();
   yield { kind: 'map', name: undefined };
-  for (const { checks, root } of sections) {
+  for (const { parsed, beginsInList, endsInList } of sections) {
+    const { checks, root } = parsed;
     if (root === undefined) throw new MappingError(undefined, 'it has only comments');
     if (checks.hasAliases) checkExpansion(root, undefined, inputLimits.testData.maxBytes);
-    for (const name of checks.namesOf(root)) {
-      if (names.has(name)) throw duplicateKey(undefined, name);
+    for (const [at, name] of checks.namesOf(root).entries()) {
+      const isResumed = beginsInList && at === 0;
+      if (names.has(name) && !isResumed) throw duplicateKey(undefined, name);
       names.add(name);
-      yield* partsOf(name, root[name], checks);
+      const node = root[name];
+      if (!Array.isArray(node)) {
+        yield* partsOf(name, node, checks);
+        continue;
+      }
+      if (!isResumed) yield { kind: 'list', name };
+      for (const item of node) yield* partsOf(undefined, item, checks);
+      if (!endsInList) yield END;
     }
   }
   yield END;

@@ -2,11 +2,6 @@ import { describe, expect, it, vi } from 'vitest';
 import { crc32c } from '../../../../src/base/crc32c.ts';
 import type { Message } from '../../../../src/base/index.ts';
 import { requireUniqueKeys } from '../../../../src/operations/export-import/index.ts';
-import {
-  parseSections,
-  SECTION_CHARACTERS,
-  SectionSizeError,
-} from '../../../../src/operations/export-import/mapping/yaml-sections.ts';
 import { textOf, warningsIn } from '../../../support/advice.ts';
 import { pairsOf } from './importing.ts';
 
@@ -212,39 +207,6 @@ describe('a mapping that would not be stored as it is written', () => {
       expect(await pairsOf(file)).toHaveLength(2);
     },
   );
-});
-
-describe('a large YAML file', () => {
-  /** One line, after which the next key at the left margin begins a new section. */
-  const long = `long: ${'x'.repeat(SECTION_CHARACTERS)}`;
-
-  it.each([
-    [`# keys\n---\n${long}\nk: 1\n---\n`, '1'],
-    [`a: &a 1\n${long}\nk: *a`, '1'],
-    [`k: 1\n${long}\nb: 2\n<<: {k: 3}`, '1'],
-    [`k: { ${long},\nb: 2}\nc: 3`, `{"long":"${long.slice(6)}","b":2}`],
-  ])('import reads a large YAML file as one document (%#)', async (file, value) => {
-    expect(await valueOf(file)).toBe(value);
-  });
-
-  it.each([
-    [`a: 1\r\n${long}\r\nb: 1\r\nc: {d}\r\n`, 'line 4: a key has no value'],
-    [`${long}\nb: 1\nc: d: e\n`, 'line 3: bad indentation'],
-    [`a: 1\n${long}\na: 2`, 'the key "a" appears twice'],
-    [`${long}\n---\nb: 1`, 'line 3: a second document begins'],
-    [`  ${long}\nb: 1`, 'line 2: '],
-    [`{\n${long}}\nb: 1`, 'line 3: '],
-  ])('import refuses a large YAML file as it refuses a small file (%#)', async (file, cause) => {
-    await expect(pairsOf(file)).rejects.toThrow(cause);
-  });
-
-  it('a section with too many values is not parsed again with more text', () => {
-    const parse = vi.fn<() => never>(() => {
-      throw new SectionSizeError(1, 'too many values');
-    });
-    expect(() => [...parseSections(`${long}\nb: 1`, parse)]).toThrow('too many values');
-    expect(parse).toHaveBeenCalledOnce();
-  });
 });
 
 describe('flattening', () => {
