@@ -19,7 +19,8 @@ const WITH_ETCDCTL = {
   'cli/command-parts/values/restore-commands.ts': 5,
   'cli/commands/auth/enable.ts': 1,
   'cli/commands/doctor/doctor.ts': 1,
-  'cli/commands/help/topics.ts': 1,
+  // Its second chain has only `mv`.
+  'cli/commands/help/topics.ts': 2,
   'cli/commands/snapshot/diff.ts': 1,
   'cli/commands/txn/txn.ts': 1,
   'cli/program/help/recipes.ts': 2,

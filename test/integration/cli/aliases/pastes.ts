@@ -209,7 +209,8 @@ export const PASTES: readonly Paste[] = [
     async run(desk) {
       // On a node, the line has --local, and the desk has no node.
       const line = commandIn(await desk.type('etcdctl help recovery'), /running-\w+\.db/).replaceAll(' --local', '');
-      return judge(await desk.type(line), (await desk.type('etcdctl snapshot status running-*.db')).code === 0);
+      const [file] = /running-\w+\.db/.exec(line)!;
+      return judge(await desk.type(line), (await desk.type(`etcdctl snapshot status ${file}`)).code === 0);
     },
   },
   {

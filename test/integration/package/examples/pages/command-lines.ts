@@ -59,7 +59,7 @@ export async function unknownCommands(script: string): Promise<string[]> {
 }
 
 const HARMLESS = [
-  'etcdctl etcdutl [ alias cat cd cmp cp cut dd diff echo export false for grep gzip gunzip head jq ls mkdir mv',
+  'etcdctl etcdutl [ age age-keygen alias cat cd cmp cp cut dd diff echo export false for grep gzip gunzip head jq ls mkdir mv',
   'printf rm sed seq sha256sum sort tail tar tee test tr true truncate wait wc xz',
 ].flatMap((names) => names.split(' '));
 
