@@ -23,7 +23,8 @@ export function damageHint(files: FileSystem, path: string, fault: string): Advi
   const head = headOf(files, path, SEARCHED_BYTES);
   if (isExport(head))
     return advice`this is an export of keys, and not a snapshot. To see what import would write to a running cluster: ${etcdctl`import ${path} --dry-run`}`;
-  if (formatOf(head)?.reader) {
+  const format = formatOf(head);
+  if (format?.reader || format?.takesIdentity) {
     const copied = fault === 'digest-missing' ? ' accept a copied database with --skip-hash-check,' : '';
     return advice`the snapshot in it is incomplete or damaged; use another copy of it,${copied} or recover its data: ${salvage}`;
   }

@@ -53,7 +53,8 @@ const pathIn = (directory: string, name: string): string =>
   hasRawBytes(directory + name) ? directory + (directory.endsWith(sep) ? '' : sep) + name : join(directory, name);
 
 function childrenOf(files: FileSystem, directory: string): string[] {
-  const names = files.list(directory, 'raw');
+  // The rotation's own hidden file would count as another file in every check.
+  const names = files.list(directory, 'raw').filter((name) => !/^\.etcd-.*\.compared$/.test(name));
   const snap = pathIn(directory, 'snap');
   const hasSnap = names.includes('snap') && files.stat(snap)?.kind === 'directory';
   if (hasSnap && files.stat(pathIn(snap, 'db'))) return [pathIn(snap, 'db')];

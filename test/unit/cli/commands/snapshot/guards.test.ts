@@ -7,6 +7,7 @@ import { ClientError } from '../../../../../src/client/index.ts';
 import { localDisk } from '../../../../../src/operations/backup/disk.ts';
 import { TemporaryFileError } from '../../../../../src/base/files/temporary-space.ts';
 import { UnpackedCopies } from '../../../../../src/operations/backup/unpacked-copies.ts';
+import { decrypted, newKey } from '../../../../support/age.ts';
 import { runCli } from '../../../../support/cli.ts';
 import { fakeClient, stream } from '../../../../support/fakes/fake-client.ts';
 import { fakeIo } from '../../../../support/fakes/fake-io.ts';
@@ -164,7 +165,9 @@ it('a learner that has a leader can be saved with several endpoints, and to stdo
 it.each([
   [['-'], 1, 0],
   [['-', '--compress'], 1, 0],
+  [['-', '--encrypt'], 1, 0],
   [['FILE', '--compress'], 1, 0],
+  [['FILE', '--encrypt'], 1, 0],
   [['-'], 9, 1],
   [['FILE', '--compress'], 9, 1],
 ])('behind a balancer, a save %j after %i outdated snapshots exits with %i', async (words, behind, code) => {
@@ -179,11 +182,14 @@ it.each([
       return downloads++ < behind ? snapshot : current;
     },
   });
+  const [key, keyFile] = [await newKey(), join(directory, 'key')];
+  writeFileSync(keyFile, key.text);
   const run = await save([words[0]!.replace('FILE', file), ...words.slice(1)], balancer, {
-    env: { TMPDIR: temporary },
+    env: { TMPDIR: temporary, ETCDCTL_IDENTITY: keyFile },
   });
-  const bytes = words[0] === '-' ? run.io.outBytes() : readFileSync(file);
-  const plain = words.includes('--compress') ? gunzipSync(bytes) : bytes;
+  const stored = words[0] === '-' ? run.io.outBytes() : readFileSync(file);
+  const bytes = words.includes('--encrypt') ? await decrypted(stored, key.secret) : stored;
+  const plain = words.length > 1 ? gunzipSync(bytes) : bytes;
   expect([run.code, plain.equals(code === 0 ? current : snapshot)]).toEqual([code, true]);
 });
 
