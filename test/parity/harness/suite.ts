@@ -12,10 +12,16 @@ import { RECORDED_SERIES, Recording } from './recording.ts';
 import { topologies, type Topology } from './topology.ts';
 import { Twins } from './twins.ts';
 
+/** To stay within its time, the gate compares the longest suites only with the recording. */
+const LONGEST: readonly SuiteName[] = ['auth', 'kv', 'lease', 'member', 'runbook', 'user'];
+
 /** The releases to compare with, such as `3.5`. 3.3 is compared only if it is named. */
-const WANTED =
+const wantedFor = (name: SuiteName): readonly string[] =>
   process.env.PARITY_SERIES?.split(',') ??
-  byDepth({ gate: ['3.5', RECORDED_SERIES], full: ['3.4', '3.5', RECORDED_SERIES] });
+  byDepth({
+    gate: [...(LONGEST.includes(name) ? [] : ['3.5']), RECORDED_SERIES],
+    full: ['3.4', '3.5', RECORDED_SERIES],
+  });
 
 /** The suites that leave out old releases, which would add minutes and no other output. */
 const OLDEST_PEERS: Partial<Record<SuiteName, Since>> = {
@@ -27,8 +33,8 @@ const CASE_TIMEOUT_MS = 300_000;
 
 export function parity(name: SuiteName): void {
   const cases: readonly Case[] = suites[name].flat();
-  const peers = findPeers(new Recording(name));
-  if (peers.length === 0) skipped(`parity of ${name}`, `needs a real etcd ${WANTED.join(' or ')}`);
+  const peers = findPeers(new Recording(name), wantedFor(name));
+  if (peers.length === 0) skipped(`parity of ${name}`, `needs a real etcd ${wantedFor(name).join(' or ')}`);
   for (const peer of peers) {
     describe(`parity of ${name} with ${peer.name}`, () => {
       const oldest = OLDEST_PEERS[name];
@@ -76,13 +82,13 @@ export function parityOnTerminals(): void {
   }
 }
 
-function findPeers(recording: Recording): Peer[] {
+function findPeers(recording: Recording, wanted: readonly string[]): Peer[] {
   if (process.env.REWRITE_RECORDINGS === '1') {
     const [newest] = findReleases(process.env, [RECORDED_SERIES]);
     if (newest === undefined) throw new Error(`REWRITE_RECORDINGS=1 needs etcd ${RECORDED_SERIES}`);
     return [recordingPeer(newest, recording)];
   }
-  return SERIES.filter((series) => WANTED.includes(series)).flatMap((series) => {
+  return SERIES.filter((series) => wanted.includes(series)).flatMap((series) => {
     const [release] = findReleases(process.env, [series]);
     if (release) return [realPeer(release, recording)];
     return series === RECORDED_SERIES ? [recordedPeer(recording)] : [];
