@@ -55,6 +55,11 @@ export const podsBench = (report: Report, release: EtcdRelease): Promise<void> =
     }
   });
 
+function writeRandomValues(client: Client, bytes: number): Promise<void> {
+  const put = (index: number) => ({ key: Buffer.from(`/secrets/${index}`), value: randomBytes(RANDOM_VALUE_BYTES) });
+  return fill(client, Math.round(bytes / RANDOM_VALUE_BYTES), put, 10);
+}
+
 async function compareEncrypted(
   report: Report,
   release: EtcdRelease,
@@ -105,9 +110,6 @@ export async function compressBench(report: Report, release: EtcdRelease): Promi
       const megabytes = (path: string): string => (statSync(path).size / 1e6).toFixed(1);
       report.note(`Our file has ${megabytes(ours)} MB, and the file of gzip ${megabytes(`${plain}.gz`)} MB.`);
 
-      report.section(ENCRYPT_SECTION, { goal: "at most half the time of Go's, under 200 MB" });
-      await compareEncrypted(report, release, save, directory);
-
       mkdirSync(folder);
       const rotation = allTools([], false)([...save, '--compress', `--dir=${folder}`, `--keep-last=${BACKUPS}`]);
       report.section('etcdctl snapshot save --compress --dir of 1 GB, into an empty folder');
@@ -119,13 +121,14 @@ export async function compressBench(report: Report, release: EtcdRelease): Promi
       report.section(`etcdctl snapshot save --compress --dir of 1 GB, with a rotation over ${BACKUPS} backups`);
       report.note('An earlier run has compared these backups.');
       report.compare(await inTurn(rotation, 1, { warmUps: 1 }));
+
+      // With these values, which stand for encrypted Secrets, the data compresses about 14 to 1.
+      await writeRandomValues(client, 0.06 * SNAPSHOT_BYTES);
+      report.section(ENCRYPT_SECTION, { goal: "at most half the time of Go's, under 200 MB" });
+      await compareEncrypted(report, release, save, directory);
     });
     await onServer(release, async (endpoint, client) => {
-      const put = (index: number) => ({
-        key: Buffer.from(`/secrets/${index}`),
-        value: randomBytes(RANDOM_VALUE_BYTES),
-      });
-      await fill(client, SNAPSHOT_BYTES / RANDOM_VALUE_BYTES, put, 10);
+      await writeRandomValues(client, SNAPSHOT_BYTES);
       report.section(`${ENCRYPT_SECTION} that does not compress`);
       await compareEncrypted(report, release, ['--endpoints', endpoint, 'snapshot', 'save'], directory);
     });
