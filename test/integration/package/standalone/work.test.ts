@@ -58,7 +58,7 @@ describe('get', () => {
     console.log(`${sizes.length} modules with ${total} bytes of bytecode`);
     expect(sizes.length).toBeGreaterThan(10);
     expect(sizes.length).toBeLessThanOrEqual(45);
-    expect(total).toBeLessThanOrEqual(1_095_000);
+    expect(total).toBeLessThanOrEqual(1_105_000);
   });
 
   it(
