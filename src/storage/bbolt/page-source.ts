@@ -9,6 +9,11 @@ const CHUNKS = 128;
  * longer.
  */
 const WINDOW_SIZE = 4 * CHUNK_SIZE;
+/**
+ * A chunk replaces another chunk only after this many reads have missed it. Reading records in the order of their keys
+ * jumps through the file, and would otherwise read 64 KiB for each of them. One page can take three reads.
+ */
+const MISSES_TO_REPLACE = 4;
 
 /**
  * Reads a file through two caches: a 256 KiB window for sequential access, and an 8 MiB direct-mapped cache of 64 KiB
@@ -19,6 +24,8 @@ export class PageSource {
   readonly #file: File;
   readonly #size: number;
   readonly #chunks: (Stretch | undefined)[] = [];
+  /** For each slot of `#chunks`, the offset of the chunk that was missed last, and how often in a row. */
+  readonly #missed: ({ readonly at: number; readonly times: number } | undefined)[] = [];
   #window: Stretch | undefined;
   /** The file offset at which the last chunk that was read ends. A read at this offset indicates sequential access. */
   #next = -1;
@@ -36,18 +43,18 @@ export class PageSource {
   read(position: number, into: Buffer, offset: number, length: number): void {
     if (position + length > this.#size) this.#fail(position + length);
     const inChunk = position % CHUNK_SIZE;
-    if (inChunk + length > CHUNK_SIZE) {
+    const stretch = inChunk + length > CHUNK_SIZE ? undefined : this.#stretchOf(position - inChunk);
+    if (stretch === undefined) {
       const got = readFully(this.#file, into.subarray(offset, offset + length), position);
       if (got < length) this.#fail(position + length);
       return;
     }
-    const stretch = this.#stretchOf(position - inChunk);
     if (position + length > stretch.end) this.#fail(position + length);
     stretch.copy(position, into, offset, length);
   }
 
-  /** Returns the cached part of the file that contains the chunk at `at`. Reads it if necessary. */
-  #stretchOf(at: number): Stretch {
+  /** Returns the cached part of the file that contains the chunk at `at`. Reads it if that is worthwhile. */
+  #stretchOf(at: number): Stretch | undefined {
     const window = this.#window;
     if (window?.covers(at)) return window;
     const slot = (at / CHUNK_SIZE) % CHUNKS;
@@ -56,6 +63,10 @@ export class PageSource {
     if (at === this.#next || (window && at === window.start + WINDOW_SIZE)) {
       return (this.#window ??= new Stretch(WINDOW_SIZE)).load(this.#file, at);
     }
+    const missed = this.#missed[slot];
+    const times = missed?.at === at ? missed.times + 1 : 1;
+    this.#missed[slot] = { at, times };
+    if (known && times < MISSES_TO_REPLACE) return undefined;
     this.#next = at + CHUNK_SIZE;
     return (this.#chunks[slot] ??= new Stretch(CHUNK_SIZE)).load(this.#file, at);
   }

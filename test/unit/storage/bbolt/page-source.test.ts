@@ -1,5 +1,5 @@
 import { assert, array, constantFrom, nat, property, tuple } from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { File } from '../../../../src/base/index.ts';
 import { Database } from '../../../../src/storage/bbolt/index.ts';
 import { encodeMeta } from '../../../../src/storage/bbolt/meta.ts';
@@ -48,10 +48,23 @@ describe('PageSource', () => {
     const reads = (): number => files.calls.filter((call) => call.startsWith('read')).length;
     for (let page = 0; page < 16; page++) source.read(page * 4096, into, 0, 4096);
     expect(reads()).toBe(1);
-    source.read(CHUNK * 128, into, 0, 4096);
-    expect(reads()).toBe(2);
+    for (let page = 0; page < 16; page++) source.read(CHUNK * 128 + page * 4096, into, 0, 4096);
+    expect(reads()).toBe(5);
     source.read(0, into, 0, 4096);
-    expect(reads()).toBe(3);
+    expect(reads()).toBe(6);
+  });
+
+  it('PageSource reads only the wanted pages, and keeps its chunks, while the reads jump through a large file', () => {
+    const bytes = pattern(CHUNK * 257);
+    const { file } = openBytes(bytes);
+    const readAt = vi.spyOn(file, 'readAt');
+    const source = new PageSource(file, bytes.length);
+    const into = Buffer.alloc(4096);
+    for (const chunk of [0, 128, 256, 128, 256, 128, 256, 128, 256, 0]) {
+      source.read(chunk * CHUNK, into, 0, 4096);
+      expect(into.equals(bytes.subarray(chunk * CHUNK, chunk * CHUNK + 4096))).toBe(true);
+    }
+    expect(readAt.mock.calls.map(([buffer]) => buffer.length)).toEqual([CHUNK, ...Array(8).fill(4096)]);
   });
 
   describe('in order', () => {
@@ -98,7 +111,8 @@ describe('PageSource', () => {
     const { file, files } = openBytes(pattern(CHUNK * 200));
     const source = new PageSource(file, CHUNK * 200);
     const into = Buffer.alloc(4096);
-    source.read(0, into, 0, 4096);
+    // The next read is the one that replaces the first chunk.
+    for (const chunk of [0, 128, 128, 128]) source.read(chunk * CHUNK, into, 0, 4096);
     files.fault = (operation) => (operation === 'read' ? 'EIO' : undefined);
     expect(() => source.read(CHUNK * 128, into, 0, 4096)).toThrow('input/output error');
     files.fault = () => undefined;
