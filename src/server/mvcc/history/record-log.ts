@@ -135,8 +135,9 @@ export class RecordLog {
   }
 
   #openNext(): void {
-    this.#open.trim();
-    this.#open = new Segment(this.#open.firstId + SEGMENT_RECORDS);
+    const closed = this.#open;
+    this.#open = closed.successor();
+    closed.trim();
     this.#segments.push(this.#open);
     this.#table.push(this.#open);
   }

@@ -76,6 +76,12 @@ export class Segment {
     return merged;
   }
 
+  /** Returns the next segment. It starts with the room that this one has grown to, because growing copies the records. */
+  successor(): Segment {
+    const byteCapacity = Math.min(this.#bytes.length, SEGMENT_BYTES);
+    return new Segment(this.firstId + SEGMENT_RECORDS, SEGMENT_RECORDS, byteCapacity);
+  }
+
   /** The total size in bytes of the records' encoded KeyValue messages. */
   get byteLength(): number {
     return this.end(this.count - 1);
