@@ -56,7 +56,7 @@ async function readMapping(
   const range = prefixRange(prefix);
   const reader = await openKeyReader(dependencies, range.key, allowStale);
   const { pages } = await readPages(reader.range, { ...range, revision });
-  const entries: string[] = [];
+  const entries: Buffer[] = [];
   let [bytes, leased] = [0, 0];
   for await (const { key, value, lease } of eachKey(pages)) {
     if (lease !== 0n) {
@@ -66,11 +66,11 @@ async function readMapping(
     const [name, text] = [utf8DecodeStrict(key), utf8DecodeStrict(value)];
     if (name === undefined || text === undefined)
       throw refusal(`the ${name === undefined ? 'key' : 'value of'} ${printable(key)} is not UTF-8`);
-    const entry = entryText(name, text);
-    checkLimit((bytes += Buffer.byteLength(entry)), inputLimits.testData);
+    const entry = Buffer.from(entryText(name, text));
+    checkLimit((bytes += entry.length), inputLimits.testData);
     entries.push(entry);
   }
-  return { text: Buffer.from(entries.join('') || '{}\n'), leased };
+  return { text: entries.length > 0 ? Buffer.concat(entries) : Buffer.from('{}\n'), leased };
 }
 
 /** `import` takes some maps for the output of another program, such as one with the keys `apiVersion` and `kind`. */

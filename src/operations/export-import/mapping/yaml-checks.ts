@@ -81,6 +81,7 @@ const LINE_BEFORE_DASH = /(?<=^([ ?:-]*)-(?:\s+#.*)*\s+)/my;
 
 export class YamlChecks {
   hasAliases = false;
+  hasAnchors = false;
   readonly #text: string;
   readonly #firstLine: number;
   readonly #onWarning: Warn;
@@ -115,6 +116,7 @@ export class YamlChecks {
     const frame = this.#frames.pop();
     if (frame === undefined) return;
     const parent = this.#frames.at(-1);
+    if (typeof state.anchor === 'string') this.hasAnchors = true;
     this.#checkNode(frame, state);
     if (!isOwnChild(frame, state.result)) this.#count(state);
     if (parent === undefined) return this.#checkDocument(frame, state.result);

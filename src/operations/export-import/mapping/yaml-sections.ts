@@ -11,8 +11,8 @@ export class SectionSizeError extends MappingError {}
 
 /** A line that begins a key of the document, unless it is within brackets or quotes. */
 const KEY_LINE = /(?<=^|\n)[\w/"']/g;
-/** An alias and a merge key can refer to another section. */
-const REFERENCE = /[\s[{,:]\*|<</;
+/** A merge key at the left margin gives way to the keys of other sections. */
+const TOP_MERGE = /^(?=\S)[^\n:]*<</m;
 const DOCUMENT_MARK = /^(?:---|\.\.\.)/m;
 const NO_PREAMBLE = /^(?![ \t]*(?:#|$)|---[ \t]*$)/m;
 
@@ -42,13 +42,16 @@ interface Section<Parsed> {
 /**
  * Yields the result of `parse` for each section. A text that cannot be cut safely is one section.
  * @param parse gets the text of a section and the number of its first line; throws MappingError
+ * @param hasAnchors tells whether later aliases can refer to a section
  */
 export function* parseSections<Parsed>(
   text: string,
   parse: (section: string, firstLine: number) => Parsed,
+  hasAnchors: (parsed: Parsed) => boolean,
 ): Generator<Section<Parsed>, undefined> {
   const firstKey = keyLineFrom(text, 0);
-  const isWhole = !canBeCut(text, firstKey);
+  const lastStar = text.lastIndexOf('*');
+  let takesRest = !canBeCut(text, firstKey);
   let line = 1;
   let openList: TopList | undefined;
   /** The length of the section that has just failed to parse, or 0. */
@@ -57,7 +60,7 @@ export function* parseSections<Parsed>(
     const key = Math.max(start, firstKey);
     // Only the first key of a section is certain to be outside of brackets and quotes, so only its list is cut.
     const list = openList ?? listAt(text, key);
-    const end = isWhole ? text.length : sectionEnd(text, key, list, failedLength);
+    const end = takesRest ? text.length : sectionEnd(text, key, list, failedLength);
     const section = text.slice(start, end);
     let parsed: Parsed;
     try {
@@ -66,6 +69,10 @@ export function* parseSections<Parsed>(
       if (!(error instanceof MappingError) || error instanceof SectionSizeError || end === text.length) throw error;
       // The cut may be within brackets or quotes. A real error comes again, at the latest with the rest of the text.
       failedLength = section.length;
+      continue;
+    }
+    if (end <= lastStar && hasAnchors(parsed)) {
+      takesRest = true;
       continue;
     }
     const endsInList = list !== undefined && end < list.end;
@@ -109,9 +116,9 @@ function keyLineFrom(text: string, from: number): number {
   return KEY_LINE.exec(text)?.index ?? text.length;
 }
 
-/** Whether the text is one mapping at the left margin, whose keys do not depend on each other. */
+/** Whether the text is one mapping at the left margin, whose keys do not override each other. */
 function canBeCut(text: string, firstKey: number): boolean {
-  if (NO_PREAMBLE.test(text.slice(0, firstKey)) || REFERENCE.test(text)) return false;
+  if (NO_PREAMBLE.test(text.slice(0, firstKey)) || TOP_MERGE.test(text)) return false;
   const mark = text.slice(firstKey).search(DOCUMENT_MARK);
   return mark < 0 || keyLineFrom(text, firstKey + mark) === text.length;
 }

@@ -11,10 +11,11 @@ import { isCollection, isMap, Literal, schema, textOf } from './yaml-tree.ts';
  * @throws MappingError, InputLimitError
  */
 export function* yamlParts(text: string, onWarning: Warn): Generator<Part, undefined> {
-  const sections = parseSections(text, (section, firstLine) => {
+  const parse = (section: string, firstLine: number) => {
     const checks = new YamlChecks(section, firstLine, onWarning);
     return { checks, root: documentsOf(section, firstLine, checks).find(isMap) };
-  });
+  };
+  const sections = parseSections(text, parse, ({ checks }) => checks.hasAnchors);
   const names = new Set<string>();
   yield { kind: 'map', name: undefined };
   for (const { parsed, beginsInList, endsInList } of sections) {

@@ -13,6 +13,10 @@ describe('a large YAML file', () => {
   it.each([
     [`# keys\n---\n${long}\nk: 1\n---\n`, '1'],
     [`a: &a 1\n${long}\nk: *a`, '1'],
+    [`${long}\na: &a {b: 1}\nc${long}\nk:\n  <<: *a`, '{"b":1}'],
+    [`${long}\n&a a: 1\nc${long}\nk: *a`, 'a'],
+    [`a:\n- ${long}\n- &a\n- ${long}\n- b\nk: [*a]`, '[null]'],
+    [`a: &a 1\n${long}\nb: &a 2\nc${long}\nk: *a`, '2'],
     [`k: 1\n${long}\nb: 2\n<<: {k: 3}`, '1'],
     [`k: { ${long},\nb: 2}\nc: 3`, `{"long":"${long.slice(6)}","b":2}`],
   ])('import reads a large YAML file as one document (%#)', async (file, value) => {
@@ -33,10 +37,26 @@ describe('a large YAML file', () => {
   it.each(['k:\n- ', 'a: 1\nk: # all\n\n  - '])('a long list is parsed in small sections: %j', (start) => {
     const item = `${'x'.repeat(1000)}${start.slice(start.lastIndexOf('\n'))}`;
     const lengths = Array.from(
-      parseSections(`${start}${item.repeat(500)}x\nb: 2`, ({ length }) => length),
+      parseSections(
+        `${start}${item.repeat(500)}x\nb: 2`,
+        ({ length }) => length,
+        () => false,
+      ),
       ({ parsed }) => parsed,
     );
     expect(Math.max(...lengths)).toBeLessThan(SECTION_CHARACTERS + 2000);
+  });
+
+  it('values that only look like aliases and merge keys leave a file in small sections', () => {
+    const file = `cron: "0 * * * *"\n${long}\nscript: |\n  cat <<EOF && rm *\nb${long}\nk: 1`;
+    const sections = [
+      ...parseSections(
+        file,
+        ({ length }) => length,
+        () => false,
+      ),
+    ];
+    expect(Math.max(...sections.map(({ parsed }) => parsed))).toBeLessThan(SECTION_CHARACTERS + 100);
   });
 
   // Each @ is so long that the next item of its list begins a new section.
@@ -60,7 +80,7 @@ describe('a large YAML file', () => {
       pairsOf(text, { flatten, fileName: 'a.yaml' }).catch((error: Error) =>
         error.message.replace(/.*(?:twice|duplicated).*/, 'twice'),
       );
-    // A file with << is never cut.
+    // A file with << in a line at the left margin is never cut.
     for (const flatten of [false, true])
       expect(await outcome(`# --\n${file}`, flatten)).toEqual(await outcome(`# <<\n${file}`, flatten));
   });
@@ -69,7 +89,7 @@ describe('a large YAML file', () => {
     const parse = vi.fn<() => never>(() => {
       throw new SectionSizeError(1, 'too many values');
     });
-    expect(() => [...parseSections(`${long}\nb: 1`, parse)]).toThrow('too many values');
+    expect(() => [...parseSections(`${long}\nb: 1`, parse, () => false)]).toThrow('too many values');
     expect(parse).toHaveBeenCalledOnce();
   });
 });
