@@ -19,9 +19,12 @@ export interface FoundMember {
   readonly members: readonly Member[];
 }
 
+type MemberTest = (member: Member) => boolean;
+
 /**
  * Finds the member that a user names by its ID, its name, a peer URL, a client address or a host, in this order.
  * @param parseId parses a hexadecimal ID, and throws a CliError if the text is not an ID
+ * @param hasHost whether a member may be found by its host alone
  * @throws {CliError} exit code 1 if several members match; the error of `parseId` if no member matches
  */
 export async function findMember(
@@ -29,10 +32,11 @@ export async function findMember(
   text: string,
   parseId: (text: string) => bigint,
   access = clusterAccess(context),
+  hasHost?: MemberTest,
 ): Promise<FoundMember> {
   const id = attempt(() => parseId(text));
   const members = await knownMembers(access, isError(id));
-  const member = onlyFit(members, text, id);
+  const member = onlyFit(members, text, id, hasHost);
   if (member !== undefined) return { id: member.ID, member, members };
   if (typeof id === 'bigint') return { id, member, members };
   // Go's error about a hexadecimal number is for scripts.
@@ -55,8 +59,13 @@ const noSuchMember = (members: readonly Member[], text: string, exitCode: number
     details: ['the members are:', ...members.map(describe)],
   });
 
-function onlyFit(members: readonly Member[], text: string, id: unknown): Member | undefined {
-  const fitting = fits(members, text, id);
+function onlyFit(
+  members: readonly Member[],
+  text: string,
+  id: unknown,
+  hasHost: MemberTest = () => true,
+): Member | undefined {
+  const fitting = fits(members, text, id, hasHost);
   if (fitting.length < 2) return fitting[0];
   throw commandError(`${fitting.length} members match ${text}: use a member ID instead`, fitting.map(describe));
 }
@@ -64,16 +73,16 @@ function onlyFit(members: readonly Member[], text: string, id: unknown): Member 
 const describe = ({ ID, name, peerURLs }: Member): string =>
   `${formatId(ID)} ${printable(name || '(not started)')} ${peerURLs.join(',')}`;
 
-function fits(members: readonly Member[], text: string, id: unknown): readonly Member[] {
+function fits(members: readonly Member[], text: string, id: unknown, hasHost: MemberTest): readonly Member[] {
   const address = addressOf(text);
   const host = text.replace(/^\[(.*)\]$/, '$1').toLowerCase();
   const isAddress = (url: string): boolean => hostOf(url) === address?.host && addressOf(url)?.port === address.port;
-  const tests: ((member: Member) => boolean)[] = [
+  const tests: MemberTest[] = [
     ({ ID }) => ID === id,
     ({ name }) => name !== '' && name === text,
     ({ peerURLs }) => peerURLs.includes(text.replace(/\/$/, '')),
     ({ clientURLs }) => clientURLs.some(isAddress),
-    ({ peerURLs, clientURLs }) => host !== '' && [...peerURLs, ...clientURLs].map(hostOf).includes(host),
+    (member) => host !== '' && hasHost(member) && [...member.peerURLs, ...member.clientURLs].map(hostOf).includes(host),
   ];
   return tests.map((test) => members.filter(test)).find((found) => found.length > 0) ?? [];
 }

@@ -89,11 +89,18 @@ const dependencies = (context: Context) => ({
   inspector: createInspector(context.settings.client),
 });
 
+/**
+ * Members are often named after their hosts. After an interrupted run, the old member's name would then find the new
+ * member, which has the same host and no name yet.
+ */
+const hasStarted = ({ name }: Member): boolean => name !== '';
+
 async function plan(context: Context, options: Options) {
   const { text } = options;
   const deps = dependencies(context);
-  const found = await findMember(context, text, memberIdArgument, limitToWait(deps.access, options.waitMs)).catch(
-    (error: unknown) => (error instanceof CliError ? error : Promise.reject(error)),
+  const access = limitToWait(deps.access, options.waitMs);
+  const found = await findMember(context, text, memberIdArgument, access, hasStarted).catch((error: unknown) =>
+    error instanceof CliError ? error : Promise.reject(error),
   );
   const view = await viewCluster(deps.access);
   const old = view.states.find(({ member }) => !(found instanceof CliError) && member.ID === found.id);

@@ -176,6 +176,19 @@ describe('member replace of a member that is not in the list of two healthy vote
   });
 });
 
+describe('member replace of a member that is named after its host', () => {
+  const unstarted = { ...learner, peerURLs: ['http://m3:2380'] };
+  const memberList = () => ({ members: [...members.slice(0, 2), unstarted] });
+
+  it.each([[[]], [['--name=m3']]])(
+    'member replace with %j continues an interrupted run, and keeps the new member on that host',
+    async (words) => {
+      const { code, out } = await runPlain(['m3', '--peer-urls=http://m3:2380', '--dry-run', ...words], { memberList });
+      expect({ code, out }).toEqual({ code: 0, out: expect.stringMatching(/^1\/2 keep the learner m3,/) });
+    },
+  );
+});
+
 describe('on kubeadm', () => {
   it('member replace says before its first change that a new node needs member remove and kubeadm join', async () => {
     startedAs('etcd', '--name=m1', '--cert-file=/etc/kubernetes/pki/etcd/server.crt');
