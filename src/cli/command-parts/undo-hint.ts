@@ -20,9 +20,12 @@ export const wordsFor = (key: Uint8Array, isPrefix: boolean): RangeWords => ({
   mistypedEnd: undefined,
 });
 
-/** Returns ranges that cover the keys of a plan. */
-export const rangesOf = (changes: List<GuardedChange>): RangeWords[] =>
-  narrowScopes(changes.map(({ key }) => key)).map(({ key, isPrefix }) => wordsFor(key, isPrefix));
+/** Returns ranges that cover the keys of a plan. `narrowScopes` explains `prefixes`. */
+export const rangesOf = (changes: List<GuardedChange>, prefixes?: readonly Uint8Array[]): RangeWords[] =>
+  narrowScopes(
+    changes.map(({ key }) => key),
+    prefixes,
+  ).map(({ key, isPrefix }) => wordsFor(key, isPrefix));
 
 export function showUndo(context: Context, revisions: readonly bigint[], range: RangeWords): void {
   if (revisions.length > 0 && showsRemarks(context)) reportUndo(context, revisions, range);

@@ -107,7 +107,7 @@ async function importWith(context: Context, spool: Spool, options: Options): Pro
     const prunes = options.prune.length > 0;
     if (prunes && plan.changes.length > 0) await confirmPruning(context, plan, limit);
     await plan.admission.confirm();
-    const wayBack = new WayBack(context, () => rangesOf(plan.changes));
+    const wayBack = new WayBack(context, () => rangesOf(plan.changes, options.prune));
     const control = wayBack.begin();
     const outcome = await applyImport(dependencies, plan, control);
     const { revisions, written, stop } = outcome;

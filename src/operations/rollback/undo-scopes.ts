@@ -28,17 +28,22 @@ const MAX_TOP_FOLDERS = 4;
 /**
  * Returns a scope for the keys of each top folder, or one scope if there are many folders. Between `/app/` and `/shop/`,
  * a common scope would include Kubernetes' `/registry/`.
+ * @param prefixes each of them gets a scope of its own, because the user may lack the permission for the keys between them
  */
-export function narrowScopes(keys: Iterable<Uint8Array>): Scope[] {
+export function narrowScopes(keys: Iterable<Uint8Array>, prefixes: readonly Uint8Array[] = []): Scope[] {
+  const outermostFirst = prefixes.map((prefix) => latin1(prefix)).toSorted();
   const scopes = new Map<string, Scope>();
   let last: Scope | undefined;
   for (const key of keys) {
     if (last?.isPrefix && hasPrefix(key, last.key)) continue;
-    const folder = /^\/?[^/]*/.exec(latin1(key))?.[0] ?? '';
+    const name = latin1(key);
+    const topFolder = /^\/?[^/]*/.exec(name)?.[0] ?? '';
+    const folder =
+      outermostFirst.find((prefix) => prefix.length > topFolder.length && name.startsWith(prefix)) ?? topFolder;
     const known = scopes.get(folder);
     last = commonScope(known ? [known.key, key] : [key]);
     scopes.set(folder, last);
-    if (scopes.size > MAX_TOP_FOLDERS) return [commonScope(keys)];
+    if (scopes.size > MAX_TOP_FOLDERS + prefixes.length) return [commonScope(keys)];
   }
   return [...scopes.values()];
 }

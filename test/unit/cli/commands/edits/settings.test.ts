@@ -99,6 +99,23 @@ it.each(['--dry-run', '--yes'])(
   },
 );
 
+it.each([
+  [
+    ['/teams/a/', '/teams/b/'],
+    ['/teams/a/', '/teams/b/'],
+  ],
+  [
+    ['/a/', '/b/', '/c/', '/d/', '/e/'],
+    ['/a/', '/b/', '/c/', '/d/', '/e/'],
+  ],
+  [['/a/b/', '/a/'], ['/a/']],
+])('the way back of an import that prunes %j reaches no key between these prefixes', async (prefixes, scopes) => {
+  const lines = prefixes.flatMap((prefix) => Array.from({ length: 100 }, (_, at) => `${prefix}${at}: x\n`));
+  const flags = prefixes.map((prefix) => `--prune=${prefix}`).join(' ');
+  const { err } = await new Cluster().run(`import ${flags} --yes`, { stdin: lines.join('') });
+  expect(err.match(/(?<=going back: etcdctl rollback )\S+/g)).toEqual(scopes);
+});
+
 it('rollback shows values only with --diff', async () => {
   const cluster = new Cluster(before);
   const line = `rollback /app/ --prefix --to-rev=${cluster.revision} --dry-run`;
