@@ -27,7 +27,7 @@ import { NodeList } from './node-list.ts';
 import { ClusterPoller } from './cluster-poller.ts';
 import { StartError } from './options.ts';
 import { RootRequests } from './root-requests.ts';
-import { enableAuth } from './root-user.ts';
+import { AS_ROOT, enableAuth, restoreAuth } from './root-user.ts';
 import type { ClusterEnvironment } from './cluster-environment.ts';
 
 export type OpenEtcd3 = (access: Access, options: Omit<ClientOptions, 'member'>) => Etcd3;
@@ -177,6 +177,11 @@ export class EmbeddedCluster implements Cluster {
 
   snapshot(): Promise<Uint8Array> {
     return this.#requests.askLeader(readSnapshot);
+  }
+
+  /** Turns off the authentication that an earlier start has left in the data. */
+  async disableAuth(): Promise<void> {
+    await this.#requests.askLeader(async (member) => [await restoreAuth(member, undefined)], AS_ROOT);
   }
 
   /** The last step of the start: enables authentication if there is a password, and writes the initial data. */

@@ -56,9 +56,13 @@ const flags = {
   ),
 } as const;
 
-const DEFAULT_AUTH = explained('sandbox: the keys are from a real cluster, so clients need the login in ETCDCTL_USER', [
-  hint`for client certificates instead of a login, give --tls. To let every account of this host read the keys, give --auth=false`,
-]);
+/** Kept data has its authentication until `--auth=false` ends it, so `--tls` alone would still demand the login. */
+function defaultAuthNote({ dataDir }: SandboxOptions): Message {
+  const forCertificates = dataDir === undefined ? '--tls' : '--tls --auth=false';
+  return explained('sandbox: the keys are from a real cluster, so clients need the login in ETCDCTL_USER', [
+    hint`for client certificates instead of a login, give ${forCertificates}. To let every account of this host read the keys, give --auth=false`,
+  ]);
+}
 
 const LARGEST_SIZE = 9;
 const LARGEST_PORT = 65_535;
@@ -88,7 +92,7 @@ async function run(
   const sandbox = await orInterrupted(interrupted, () => started(() => start(cluster, interrupted)));
   try {
     for (const each of sandbox.warnings ?? []) context.report(each);
-    if (sandbox.hasDefaultAuth) context.report(DEFAULT_AUTH);
+    if (sandbox.hasDefaultAuth) context.report(defaultAuthNote(cluster));
     if (exec.length === 0 && io.stdin.isTty) {
       if (hasShell(io.env)) return await runShell(context, cluster, sandbox, interrupted);
       context.report(warning`SHELL is not set and /bin/sh does not exist, so the cluster runs without a shell`);

@@ -9,6 +9,7 @@ import { type FileSystem, isPowerShell, type Warning } from '../../base/index.ts
 import { exposureWarnings, readText, writePrivateText } from '../../base/files/text-files.ts';
 import type { KeyFile } from '../../offline/snapshot/index.ts';
 import type { EtcdPki, PkiPaths } from '../../server/pki/index.ts';
+import type { EmbeddedCluster } from '../cluster.ts';
 import { makeClusterDirectory } from '../cluster-storage.ts';
 import type { Mapping } from '../data/first-keys.ts';
 import { launch } from '../launch.ts';
@@ -90,6 +91,7 @@ export async function startSandbox(options: SandboxOptions, signal?: AbortSignal
       { openEtcd3: noClient, signal, firstKeys: seed?.entries, ...(pki && { pki: pki.issued }) },
     );
     markLoading(files, directory, false);
+    if (options.auth === false) await endKeptAuth(files, directory, cluster);
     const { endpoints } = cluster;
     const generated = pki && {
       ca: pki.paths.ca.cert,
@@ -132,6 +134,19 @@ function needsAuth(files: FileSystem, directory: string, options: SandboxOptions
   const demandsCertificates = tls && (certificates ? certificates.client !== undefined : clientCertAuth);
   // The kept data of an earlier start still has its authentication.
   return !demandsCertificates || files.stat(join(directory, PASSWORD_FILE)) !== undefined;
+}
+
+/** The first start has enabled authentication without being asked, so `auth: false` has to undo that in the kept data. */
+async function endKeptAuth(files: FileSystem, directory: string, cluster: EmbeddedCluster): Promise<void> {
+  const path = join(directory, PASSWORD_FILE);
+  if (!isPrivate(files, directory) || files.stat(path) === undefined) return;
+  try {
+    await cluster.disableAuth();
+    files.remove(path);
+  } catch (error) {
+    await cluster.stop();
+    throw error;
+  }
 }
 
 /** Two sandboxes that start at once would otherwise each lock some of the members, and both fail. */

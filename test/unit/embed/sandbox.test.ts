@@ -198,6 +198,14 @@ describe('a sandbox with the keys of a snapshot', () => {
     expect(await readersOf({ dataDir, tls: true })).toEqual(['own', 'login']);
   });
 
+  it('auth: false ends the authentication that an earlier start has given to kept keys', async () => {
+    const dataDir = temporaryFolder('kept-');
+    await readersOf({ data: await snapshotFile(), dataDir });
+    expect(await readersOf({ dataDir, auth: false })).toEqual(['own', 'stranger']);
+    expect(await readersOf({ dataDir, tls: true })).toEqual(['own']);
+    expect(await readersOf({ dataDir })).toEqual(['own', 'login']);
+  });
+
   it('the keys of a seed file get no authentication', async () => {
     const data = join(temporaryFolder('seed-'), 'seed.yaml');
     writeFileSync(data, 'secret: hidden\n');
