@@ -144,7 +144,7 @@ async function run(context: Context, options: Options): Promise<void> {
     const checked = lists ? await withOneCluster(context, connection, lists) : connection;
     const knownAs = targetFlags.some((flag) => typed[flag] !== undefined) ? undefined : amended?.knownAs;
     const unchanged = { connection: checked, knownAs };
-    const addressed = discover ? await withMembers(context, unchanged) : unchanged;
+    const addressed = discover ? await withMembers(context, name, unchanged) : unchanged;
     warnOfFiles(context, connection);
     stored = withoutExportedPassword(context, addressed.connection, options);
     isProtected = await store.write(name, { ...addressed, connection: stored }, protect);
@@ -253,8 +253,14 @@ async function withRoute(
 }
 
 /** Replaces the given endpoints with the endpoints of all members. */
-async function withMembers(context: Context, { connection, knownAs = [] }: Addressed): Promise<Addressed> {
-  const { endpoints, undialed } = await discoverMembers(context, connection);
+async function withMembers(
+  context: Context,
+  name: string,
+  { connection, knownAs = [] }: Addressed,
+): Promise<Addressed> {
+  // The discovery logs in as every command of this context does, but the exported password is not stored.
+  const login = loginOfVariables(context.io.env, { name, connection, knownAs });
+  const { endpoints, undialed } = await discoverMembers(context, { ...connection, ...login });
   return {
     connection: { ...withoutOverridden(connection, (flag) => flag === 'endpoints'), endpoints },
     knownAs: distinctEndpoints([...knownAs, ...undialed]).filter((address) => !includesEndpoint(endpoints, address)),

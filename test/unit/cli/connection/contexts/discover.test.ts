@@ -77,6 +77,14 @@ it('a second discovery takes the asked address out of the endpoints that an olde
   expect(home.read('prod')).toMatchObject({ endpoints: [FIRST, SECOND], 'known-as': [TUNNEL] });
 });
 
+it("a discovery logs in with the exported password of the context's user, and does not store that password", async () => {
+  home.write('prod', { endpoints: [FIRST], user: 'root' });
+  const env = { ETCDCTL_PASSWORD: 'hunter2' };
+  const { configs } = await run('context add prod --from=context --discover', { [FIRST]: prod }, env);
+  expect(JSON.stringify(configs)).toContain('hunter2');
+  expect(home.read('prod')).toEqual({ version: 1, endpoints: [FIRST, SECOND], user: 'root' });
+});
+
 it('a discovery is refused if its endpoints lead to different clusters', async () => {
   const stored = { endpoints: [TUNNEL, FIRST] };
   home.write('prod', stored);
