@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { nodeFiles } from '../../base/files/node-files.ts';
 import { etcdutl, formatSize, hint, printable, statIfPermitted, systemClock } from '../../base/index.ts';
 import { findMember } from '../../offline/rescue/open-keys.ts';
-import type { BackupCheck } from '../../operations/backup/check/index.ts';
+import type { BackupCheck, CheckedBackup } from '../../operations/backup/check/index.ts';
 import { commandError } from '../errors/errors.ts';
 import { withLongWork } from '../io/long-work.ts';
 import type { Context } from '../program/context.ts';
@@ -56,7 +56,9 @@ export async function chooseBackup(context: Context, path: string): Promise<stri
   const { doubtsAboutChoice } = await import('../../operations/backup/check/index.ts');
   const doubts = doubtsAboutChoice(check).map((doubt) => printable(doubt));
   if (check.newest === undefined || doubts.length > 0) {
+    const lacksKey = context.identity === undefined && check.backups.some(isAgeFile);
     throw commandError(`cannot choose a backup in ${printable(path)}: ${doubts.join('; ')}`, [
+      ...(lacksKey ? [hint`to open the encrypted backups, give their key with --identity=FILE`] : []),
       hint`give the path of one backup; to list them: ${etcdutl`snapshot verify ${path}`}`,
     ]);
   }
@@ -65,6 +67,8 @@ export async function chooseBackup(context: Context, path: string): Promise<stri
   const { isMemberDatabase } = await import('../../offline/snapshot/index.ts');
   return isMemberDatabase(check.newest.path) ? dirname(dirname(check.newest.path)) : check.newest.path;
 }
+
+const isAgeFile = ({ state, path }: CheckedBackup): boolean => state === 'unchecked' && path.endsWith('.age');
 
 /** Whether a path is a directory, but holds no member's files. */
 export async function isBackupFolder(path: string): Promise<boolean> {

@@ -178,7 +178,10 @@ export async function saveBackup(dependencies: BackupDependencies, options: Back
 function refusePlainAfter(newest: BackupFile | undefined): void {
   if (!newest?.isEncrypted) return;
   throw new BackupError('unencrypted', `the newest backup, ${newest.path}, is encrypted: nothing was saved`, {
-    details: [hint`give --encrypt and --identity=FILE. To save a plain backup beside it, give --encrypt=false`],
+    // Without the key, the plain backup would begin a new series, and the earlier backups would never be rotated again.
+    details: [
+      hint`give --encrypt and --identity=FILE. To save a plain backup beside it, give --encrypt=false and --identity=FILE`,
+    ],
   });
 }
 

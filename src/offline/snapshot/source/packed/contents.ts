@@ -189,8 +189,10 @@ class Unpacker {
       const cause = workError(thrown);
       signal?.throwIfAborted();
       const isKnown = [SnapshotError, FileError, InputLimitError].some((type) => cause instanceof type);
-      if (isKnown || cause === this.#sourceError) throw cause;
-      const error = unpackingError(cause);
+      // The decryption describes its damage itself.
+      const isDamage = cause instanceof SnapshotError && cause.fault === 'archive';
+      if ((isKnown && !isDamage) || cause === this.#sourceError) throw cause;
+      const error = isDamage ? cause : unpackingError(cause);
       if (!this.#options.onDamage) throw error;
       this.#options.onDamage(error);
     }

@@ -46,6 +46,23 @@ it('the key opens a folder, stdin, an age file without gzip, and the source of a
   expect(await utl(['snapshot', 'verify', scratch.path('salvaged.db')])).toMatchObject(sound);
 });
 
+it.each([
+  ['is cut short', (bytes: Uint8Array) => bytes.subarray(0, -3)],
+  ['has a changed byte', (bytes: Uint8Array) => bytes.with(bytes.length - 3, bytes.at(-3)! ^ 1)],
+])('salvage recovers the keys before the damage of an encrypted file that %s', async (title, damage) => {
+  // age authenticates blocks of 64 KiB, so only the padding shares its block with the damage.
+  const padded = gzipSync(Buffer.concat([snapshot, Buffer.alloc(128 * 1024)]), { level: 0 });
+  const source = scratch.put('damaged.age', damage(await encrypted(padded, key.secret)));
+  const output = scratch.path(`${title}.db`);
+  await utl(['salvage', source, `--output=${output}`, identity()]);
+  expect(await utl(['snapshot', 'get', output, 'a/1'])).toMatchObject({ code: 0, out: 'a/1\nuno\n' });
+});
+
+it('a restore from a folder of encrypted backups asks for --identity if that flag is missing', async () => {
+  const run = await utl(['snapshot', 'restore', scratch.path('backups'), `--data-dir=${scratch.path('no-key')}`]);
+  expect(run).toMatchObject({ code: 1, err: expect.stringContaining('give their key with --identity=FILE') });
+});
+
 it('the key file is not read for a plain snapshot', async () => {
   const run = await utl(['snapshot', 'status', scratch.path('plain.db')], {
     ETCDCTL_IDENTITY: scratch.path('missing'),

@@ -40,6 +40,14 @@ it('a save names the files that it has removed, but only at a shell', async () =
   expect((await save('a=1 a=2 a=3', rotated(), AT_SHELL)).err).toContain(`Removed ${second.out}`);
 });
 
+it('the flags that the refusal of a plain backup suggests continue the series of encrypted backups', async () => {
+  await save('a=1', rotated());
+  const plain = [`--dir=${directory}`, '--keep-last=1'];
+  const advice = (await save('a=1 a=2', plain)).err.split('beside it')[1] ?? '';
+  const flags = Array.from(advice.matchAll(/--\S+/g), ([flag]) => flag.replace('FILE', key));
+  expect(await save('a=1 a=2', [...plain, ...flags])).toMatchObject({ code: 0, err: '' });
+});
+
 it.each(['list', 'list --keep-daily=7', 'verify'])('the rows of snapshot %s fit 80 columns', async (line) => {
   await save('a=1', rotated());
   const { code, out } = await runOffline(
