@@ -2,6 +2,7 @@ import {
   childController,
   Deadline,
   type Detail,
+  etcdctl,
   explained,
   formatMs,
   hint,
@@ -113,7 +114,9 @@ async function run(context: Context, { name, ttlSeconds, waitMs, exec }: Options
     const found = await obstacle;
     const after = waitMs ? ` after ${formatMs(waitMs)}` : '';
     if (waitMs && (!hasWaited || isTransient(found))) {
-      const details = found instanceof ClientError ? found.details : [];
+      // The time limit often ends the search for the cause too.
+      const known = found instanceof ClientError ? found.details : [];
+      const details = known.length > 0 ? known : [hint`check the cluster: ${etcdctl`doctor`}`];
       throw commandError(
         `gave up on the lock ${printable(name)}${after}, because etcd does not answer`,
         details,

@@ -75,6 +75,14 @@ it.each<[string, () => Stubs]>([
   expect(run.seconds).toBeLessThan(5);
 });
 
+it('lock --timeout points to doctor if it has no time left to find the cause of an outage', async () => {
+  const run = await lock('--timeout=3s', {
+    kv: { txn: silence, range: silence, deleteRange: silence },
+    lease: { leaseRevoke: silence },
+  });
+  expect(run.err).toContain('check the cluster: etcdctl doctor');
+});
+
 it('lock --timeout=3s exits with 75 after 3 seconds if etcd answers that another client holds the lock', async () => {
   const run = await lock('--timeout=3s', { kv: { txn: queued(holder), range: { kvs: [holder] }, deleteRange: {} } });
   expect(run).toMatchObject({ code: 75, seconds: 3, err: expect.stringContaining('the key in the way is jobs/1') });
