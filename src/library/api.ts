@@ -209,8 +209,9 @@ export interface Etcd<Value = string> extends AsyncDisposable {
   tryLock(name: string, options?: TurnOptions): Promise<Lock | undefined>;
   /**
    * Campaigns in an election, and runs `work` whenever this process is elected. Resolves with the result of `work`. If
-   * the leadership is lost while `work` runs, and `work` then rejects or returns at its signal, the process campaigns again.
-   * Other work that has returned is never repeated: `lead` rejects if the leadership was lost meanwhile, as `withLock` does.
+   * the leadership is lost while `work` runs, and `work` then rejects, the process campaigns again. It also does if `work` has
+   * taken `signal` from its argument, and returns after that signal was aborted. Such work may run twice. Other work that has
+   * returned is never repeated: `lead` rejects if the leadership was lost meanwhile, as `withLock` does.
    * @example
    * await etcd.lead('scheduler', ({ signal }) => schedule(signal), { value: 'host-7', onError: console.error });
    */
