@@ -24,7 +24,10 @@ export interface Containment {
   readonly answer: 'contains' | 'lacks' | 'not-contradicted';
   /** Set if one side is known to have all writes of the other side, and more. */
   readonly ahead?: 'member' | 'cluster' | undefined;
-  /** Whether permanent keys of the member are gone, and a compaction hides whether they were deleted or never arrived. */
+  /**
+   * Whether permanent keys of the member are gone, and a compaction hides whether they were deleted or never arrived.
+   * With `lacks`, all sampled keys are gone, and nothing else contradicts the member's history.
+   */
   readonly hasKeysGone?: boolean | undefined;
   /** The member of the cluster that was read. */
   readonly endpoint: string;
@@ -66,6 +69,7 @@ export async function measureContainment(
   // A compaction that the cluster lacks has removed no key, and etcd does not tell its compacted revision.
   const counters = { revision, index, term, compacted: position.compacted, precision: 'exact' } as const;
   if (writes !== 'differ' && index >= commit && canCountersFollow(position, counters)) {
+    if (writes === 'all-gone') return { ...source, answer: 'lacks', hasKeysGone: true };
     const answer = writes === 'shared' && isWhole && !hasOtherData ? 'contains' : 'not-contradicted';
     return { ...source, answer, hasKeysGone: writes === 'gone' };
   }
@@ -111,7 +115,7 @@ async function compareWrites(
   history: StoredHistory,
   revision: bigint,
   dbSize: bigint,
-): Promise<'shared' | 'differ' | 'hidden' | 'gone'> {
+): Promise<'shared' | 'differ' | 'hidden' | 'gone' | 'all-gone'> {
   const sample = history.sampleAt(revision);
   if (sample.length === 0) return revision === 1n ? 'shared' : 'hidden';
   try {
@@ -120,10 +124,11 @@ async function compareWrites(
     if (!isCompacted(error)) throw error;
   }
   const present = await readSample(read, sample, 0n);
-  if (present.some((each) => isContradicted(each, revision)) || hasLostAllKeys(present)) return 'differ';
+  if (present.some((each) => isContradicted(each, revision))) return 'differ';
   const isLatest = history.isWhole && revision === history.position?.revision;
   const older = isLatest ? await keysCreatedUntil(read, sample, revision, dbSize) : [];
   if (older.some((pair) => history.createRevisionOf(pair.key) !== pair.create_revision)) return 'differ';
+  if (hasLostAllKeys(present)) return 'all-gone';
   return present.some(({ pair, theirs }) => pair?.lease === 0n && theirs === undefined) ? 'gone' : 'hidden';
 }
 

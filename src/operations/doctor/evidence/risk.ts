@@ -6,6 +6,7 @@ import { ClientError } from '../../../client/index.ts';
 import type { ClusterList } from '../../../host/machine/facts/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import type { AnsweringMember, EndpointView } from '../../cluster/index.ts';
+import type { Containment } from '../../history/index.ts';
 import { answeringStates, type Facts } from './facts.ts';
 import { hasFormed } from './list-change.ts';
 import type { MemberCondition } from './member-conditions.ts';
@@ -87,6 +88,12 @@ function mayBeDropped({ stored, storedList, other }: Situation): boolean {
   return stored?.kind === 'member' && !isListed(stored.memberId) && kept.length < 2;
 }
 
+/** Undefined if the cluster is known to have another history. */
+function whyNotCompared({ answer, hasKeysGone }: Containment): string | undefined {
+  if (answer !== 'lacks') return 'a compaction or damage hides its last writes';
+  return hasKeysGone ? 'its keys are gone there, and a compaction hides whether clients deleted them' : undefined;
+}
+
 /** The risk of going on without the data of the node's member, which serves no clients. */
 export async function riskOfFiles(facts: Facts, situation: Situation): Promise<Risk> {
   const [history, { node, other }] = [await localHistory(facts), situation];
@@ -100,8 +107,8 @@ export async function riskOfFiles(facts: Facts, situation: Situation): Promise<R
   if (history.answer === 'unknown')
     return { kind: 'choice', sides: [here, await sideAt(facts, other && endpointsOf(other))], reason: history.reason };
   const there = { ...(await sideOf(facts, history)), isAhead: history.ahead === 'cluster' };
-  const reason = history.answer === 'lacks' ? undefined : 'a compaction or damage hides its last writes';
-  return { kind: 'choice', sides: [{ ...here, isAhead: history.ahead === 'member' }, there], reason };
+  const sides = [{ ...here, isAhead: history.ahead === 'member' }, there];
+  return { kind: 'choice', sides, reason: whyNotCompared(history) };
 }
 
 async function riskOnNode(facts: Facts, proof: LocalProof): Promise<Risk> {

@@ -88,7 +88,7 @@ it.each([
   [
     'has damage that only the whole database shows',
     stoppedNode({ data: dataOf(0n, { openHistory: async () => historyOf({ damage: 'page 7 is damaged' }) }) }),
-    ['aside', 'kept aside', 'choice', 'start'],
+    ['aside', 'kept aside', 'choice', 'choice'],
   ],
   ['has a database and no log', stoppedNode({ data: withoutLog }), ['aside', 'kept aside', 'choice', 'choice']],
   [
@@ -117,6 +117,15 @@ it.each([
     hasKeysGone,
   });
   expect(await outcomeOf({ ...stoppedNode(peersList(members))(), containment })).toBe(expected);
+});
+
+it('a cluster whose clients may have deleted all keys of a stopped member is not said to have another history', async () => {
+  const containment: Facts['containment'] = async (...args) => ({
+    ...(await answering('lacks')(...args)),
+    hasKeysGone: true,
+  });
+  const [first] = await findingsOf({ ...stoppedNode()(), containment });
+  expect(first?.fix).toMatch(/keep it stopped\. doctor could not compare .* whether clients deleted them/);
 });
 
 it('a member without data joins again although the cluster cannot be read', async () => {

@@ -56,7 +56,16 @@ it.each<[string, string, Cluster]>([
     'not-contradicted, keys gone',
     { writes: ['/k/a=1', '/k/b=1', '/k/a=2', '/k/a=3'], isCompacted: true },
   ],
-  ['has compacted, and has none of the keys', 'lacks', { writes: [...SHARED, '/k/a /k/b /k/c'], isCompacted: true }],
+  [
+    'has compacted, and has none of the keys',
+    'lacks, keys gone',
+    { writes: [...SHARED, '/k/a /k/b /k/c'], isCompacted: true },
+  ],
+  [
+    'has compacted, has none of the keys, and has a new log',
+    'lacks',
+    { writes: [...SHARED, '/k/a /k/b /k/c'], isCompacted: true, raftIndex: 6n },
+  ],
   [
     'has compacted, and has created a key at another revision',
     'lacks',

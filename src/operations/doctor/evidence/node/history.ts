@@ -11,13 +11,12 @@ export type LocalHistory = Partial<Pick<StoredHistory, 'position' | 'keyCount' |
   (Containment | { readonly answer: 'no-data' } | { readonly answer: 'unknown'; readonly reason: string });
 
 const unknown = (reason: string) => ({ answer: 'unknown', reason }) as const;
+const failed = (error: unknown) => unknown(error instanceof ClientError ? error.summary() : messageOf(error));
 
 export const localHistory = derived(async (facts): Promise<LocalHistory> => {
   const situation = await localSituation(facts);
   if (situation?.other === undefined || situation.own !== undefined) return unknown('no other cluster was asked');
-  return measure(facts, situation, endpointsOf(situation.other)).catch((error: unknown) =>
-    unknown(error instanceof ClientError ? error.summary() : messageOf(error)),
-  );
+  return measure(facts, situation, endpointsOf(situation.other)).catch(failed);
 });
 
 async function measure(facts: Facts, situation: Situation, endpoints: string): Promise<LocalHistory> {
@@ -29,6 +28,9 @@ async function measure(facts: Facts, situation: Situation, endpoints: string): P
   using history = await node.data.openHistory();
   const { position, keyCount, damage, isWhole, hasOtherData } = history;
   if (isWhole && !hasOtherData && (position?.revision ?? 1n) === 1n && mayBeBlank) return { answer: 'no-data' };
-  const found = canServe ? await facts.containment(endpoints.split(','), history) : unknown('there is no quorum');
+  // The files' damage and figures hold even if the cluster cannot be read, as without a login.
+  const found = canServe
+    ? await facts.containment(endpoints.split(','), history).catch(failed)
+    : unknown('there is no quorum');
   return { position, keyCount, damage, ...found };
 }
