@@ -78,7 +78,13 @@ export async function checkBackups(paths: readonly string[], options: CheckOptio
   }
   const ignored = files.filter((file) => !isBackup(file));
   const newest = backups.find((backup) => clusters.includes(backup));
-  for (const doubted of options.maxAgeMs === undefined ? [] : clusters.filter(isUnconfirmed))
+  // A recent backup that was passed over explains why the newest backup is too old.
+  const isStale = problems.some(({ code }) => code === 'stale');
+  const latest = new Set([
+    ...clusters,
+    ...(isStale ? backups.filter(({ state }) => state === 'sound').slice(0, 1) : []),
+  ]);
+  for (const doubted of options.maxAgeMs === undefined ? [] : latest.values().filter(isUnconfirmed))
     problems.push({ code: 'stale', message: `the newest backup, ${nameOf(doubted)}, may lack committed writes` });
   const ok = problems.length === 0 && !(options.strict === true && warnings.length > 0);
   const described = backups.map((backup) => (strays.has(backup) ? { ...backup, detail: STRAY_DETAIL } : backup));

@@ -108,10 +108,10 @@ function usableAmong(backups: readonly CheckedBackup[], acceptEncrypted: boolean
   const isAccepted = (backup: CheckedBackup): boolean =>
     acceptEncrypted && isEncrypted(backup) && (!needsName || namesEtcdData(backup));
   const usable = backups.filter((backup) => backup.state === 'sound' || isAccepted(backup));
-  // A member that was cut off goes on saving old data under new dates.
+  // A member that was cut off goes on saving old data under new dates. During a CORRUPT alarm, the same revision may have wrong data.
   const isOutdated = (backup: CheckedBackup): boolean =>
     isUnconfirmed(backup) &&
-    usable.some((other) => !isUnconfirmed(other) && (other.revision ?? 0n) > (backup.revision ?? Infinity));
+    usable.some((other) => !isUnconfirmed(other) && (other.revision ?? 0n) >= (backup.revision ?? Infinity));
   return usable.filter((backup) => !isOutdated(backup));
 }
 
