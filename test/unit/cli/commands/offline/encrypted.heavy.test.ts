@@ -160,6 +160,20 @@ it.each([
   expect(run).toMatchObject({ code: 128, err: expect.stringMatching(cause) });
 });
 
+it('snapshot save writes no plain file under the name of an encrypted file if ETCDCTL_IDENTITY is set', async () => {
+  const env = { ETCDCTL_IDENTITY: scratch.path('key') };
+  const run = await runOffline('etcdctl', ['snapshot', 'save', scratch.path('new.db.age')], { env });
+  expect(run).toMatchObject({ code: 128, err: expect.stringContaining('add --encrypt') });
+});
+
+it('a folder yields a confirmed snapshot before a later unconfirmed snapshot of the same revision', async () => {
+  const { revision } = someHistory();
+  scratch.put(`alarm/etcd-abc-20260101T000000Z-r${revision}.db`, snapshot);
+  scratch.put(`alarm/etcd-abc-20260102T000000Z-r${revision}-unconfirmed.db`, snapshot);
+  const run = await utl(['snapshot', 'status', scratch.path('alarm')]);
+  expect(run).toMatchObject({ code: 0, err: expect.stringContaining(`20260101T000000Z-r${revision}.db, the newest`) });
+});
+
 it('a snapshot without a quorum is no choice over a confirmed snapshot with a higher revision, and is never recent', async () => {
   const later = someHistory();
   later.commit([['later', 'write']]);
