@@ -3,6 +3,7 @@ import { Readable } from 'node:stream';
 import { nodeFiles } from '../../base/files/node-files.ts';
 import {
   checkLimit,
+  hasPrefix,
   inputLimits,
   limited,
   messageOf,
@@ -28,12 +29,14 @@ import {
 import {
   childKey,
   isLockKey,
+  type Prefixes,
   prefixesOf,
   readInput,
   renamedKey,
   requireSelected,
   requireUniqueKeys,
 } from '../../operations/export-import/index.ts';
+import { Renaming } from '../../operations/keys/index.ts';
 import { type ClusterOptions, StartError } from '../options.ts';
 import type { KeyAndValue } from './key-space.ts';
 
@@ -74,10 +77,19 @@ export async function firstKeys(data: NonNullable<ClusterOptions['data']>, optio
       .filter(({ key }) => renamedKey(key, prefixes) !== undefined)
       .map(({ key, value }) => ({ key: renamedKey(key, prefixes) ?? key, value }));
     requireSelected(entries.length, prefixes);
+    if (toPrefix !== fromPrefix) requireWholeNames(found.entries, prefixes);
     return { ...found, entries };
   } catch (cause) {
     throw new StartError(`data: ${messageOf(cause)}`, { cause });
   }
+}
+
+/** `import` refuses such a renaming, so the application would be tested with keys that no cluster gets. */
+function requireWholeNames(entries: List<KeyAndValue>, { fromPrefix, toPrefix }: Prefixes): void {
+  const renaming = new Renaming(fromPrefix, toPrefix);
+  for (const { key } of entries) if (hasPrefix(key, fromPrefix)) renaming.add(key);
+  const doubt = renaming.doubt(['the old prefix', 'the new prefix']);
+  if (doubt?.isSerious) throw new Error(`${doubt.lines[0]}: ${doubt.fix ?? 'end both prefixes with a slash'}`);
 }
 
 async function keysOf(data: NonNullable<ClusterOptions['data']>, options: Reading): Promise<FirstKeys> {

@@ -11,6 +11,6 @@ export {
 } from './import.ts';
 export { expiredLeases } from './leases.ts';
 export { childKey } from './mapping/keys.ts';
-export { prefixesOf, renamedKey, requireSelected } from './prefixes.ts';
+export { type Prefixes, prefixesOf, renamedKey, requireSelected } from './prefixes.ts';
 export { readInput } from './read-input.ts';
 export { requireUniqueKeys } from './unique-keys.ts';

@@ -91,6 +91,13 @@ describe('a cluster begins with the keys', () => {
     await expect(begun(data, { fromPrefix: '/typo/' })).rejects.toThrow('begins with "/typo/"');
   });
 
+  it.each([
+    [{ toPrefix: '/x/' }, 'becomes "/x//shop/a": the keys begin with a slash'],
+    [{ fromPrefix: '/shop', toPrefix: '/x/' }, 'becomes "/x//a": end both prefixes with a slash'],
+  ])('startCluster refuses a renaming that doubles a slash, as import does: %j', async (mapping, cause) => {
+    await expect(begun({ '/shop/a': '1' }, mapping)).rejects.toThrow(cause);
+  });
+
   it("startCluster's flatten option refuses two leaves with the same key, and a snapshot", async () => {
     const data = { a: { b: 1 }, 'a/b': 2 };
     await expect(begun(data, { flatten: true })).rejects.toThrow('has "/a/b" twice');
