@@ -33,7 +33,7 @@ describeNewestEtcd('printed hints', (release) => {
     const compare = async (second: EtcdCluster) => paste((await recipe('diff', { URLS: second.endpoints[0]! }))[0]!);
     await go('put', '/only/here', '1');
     expect(await compare(cluster())).toMatchObject({ code: 1, err: expect.stringContaining('the same cluster') });
-    expect(await compare(other)).toMatchObject({ code: 1, out: expect.stringContaining('- /only/here\n') });
+    expect(await compare(other)).toMatchObject({ code: 8, out: expect.stringContaining('- /only/here\n') });
   });
 
   it('snapshot diff with one file, and a snapshot as a prefix, print the command that does the job', async () => {

@@ -17,6 +17,8 @@ import { MIB, RESERVE_BYTES } from '../../../support/fakes/temporary-space.ts';
 
 /** Every command needs more than this. */
 const ROOM_BYTES = 2 * MIB;
+/** A command whose stdout is full still uses a little CPU time, because it tries its write again. */
+const IDLE_TICKS = 2;
 const VALUES = 32;
 const LONG_KEYS = 3000;
 const value = (at: number): string => String(at).padEnd(1_400_000, '.');
@@ -98,8 +100,8 @@ describeNewestEtcd('on the small disk of etcd', (release) => {
     let mostBytes = 0;
     const meter = setInterval(() => (mostBytes = Math.max(mostBytes, temporaryBytesOf(command))), 5);
     onTestFinished(() => (clearInterval(meter), command.stop()));
-    const ticks = () => attempt(() => readFileSync(`/proc/${command.child.pid}/stat`, 'utf8').split(' ')[13]);
-    for (let before = '' as string | undefined; before !== ticks(); await sleep(1500)) before = ticks();
+    const ticks = () => Number(attempt(() => readFileSync(`/proc/${command.child.pid}/stat`, 'utf8').split(' ')[13]));
+    for (let before = -Infinity; ticks() - before > IDLE_TICKS; await sleep(1500)) before = ticks();
     await etcd.put('/other', value(0));
     command.touch('trigger');
     expect(mostBytes).toBeLessThanOrEqual(ROOM_BYTES);

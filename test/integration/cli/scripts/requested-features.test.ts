@@ -211,7 +211,7 @@ describe.each(servers)('users of etcdctl, on $name', ({ backend, release }) => {
   });
 
   it('18. tables fit the width of the terminal', async () => {
-    const { out } = await typed('stty cols 80 rows 24; etcdctl endpoint status --cluster -w table');
+    const { out } = await typed(asTyped('etcdctl endpoint status --cluster -w table'));
     const lines = out.split('\r\n');
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(80);
     expect(out).toContain('ROLE');
@@ -247,7 +247,7 @@ describe.each(servers)('users of etcdctl, on $name', ({ backend, release }) => {
 
   it('21. get reads a range that is larger than the maximum response size', async () => {
     await ok(`awk 'BEGIN { for (n = 0; n < 1500; n++) printf "{\\"key\\":\\"huge/%d\\",\\"value\\":\\"%02000d\\"}\\n", n, n }' >lines
-      (echo '{"etcdctl":1,"cluster_id":"1","revision":1,"keys":1500}'; cat lines; echo '{"end":1500}') | etcdctl import`);
+      (echo '{"etcdctl":1,"cluster_id":"1","revision":1,"keys":1500}'; cat lines; echo '{"end":1500}') | etcdctl import 2>&1`);
     const limited = 'etcdctl get huge/ --prefix --max-recv-bytes=2500000';
     expect(await ok(`${limited} --print-value-only | wc -l`)).toMatch(/^ *1500\n$/);
   });

@@ -142,11 +142,15 @@ describe.each([...members, ...proxies].map((entry, at) => [...entry, at] as cons
       for (let step = random.below(10); step > 0; step--) await world.step();
       // A last write outside the range leaves the watch without an event that shows that it has caught up.
       if (seed % 2 === 0) await client.kv.put({ key: Buffer.from('elsewhere') });
-      const undo = /^to undo: (.*)/m.exec(out + err)?.[1] ?? 'true';
-      const undone = await runPrinted(`${undo} --yes --command-timeout=30s`);
+      const undo = /^to undo: (.*)/m.exec(out + err)?.[1];
+      // After a write without an answer, the way back leads to the revision before the job, whoever has written since.
+      const [, wayBack, before] = /to apply it: (.* --to-rev=(\d+).*)/.exec(err) ?? [];
+      expect([undo, wayBack]).toContain(undefined);
+      const expected = before === undefined ? world.model : await world.read(BigInt(before));
+      const undone = await runPrinted(`${undo ?? wayBack ?? 'true'} --yes --command-timeout=30s`);
       const named = namedIn(undone.out);
       const log = [out, err, undone.out, undone.err].join('\n');
-      expect(without(await world.read(), named), log).toEqual(without(world.model, named));
+      expect(without(await world.read(), named), log).toEqual(without(expected, named));
       expect(
         [...named].filter((key) => !world.touched.has(key)),
         log,
