@@ -17,14 +17,14 @@ function visibleText({ buffer, rows }: xterm.Terminal): string {
 }
 
 /** Runs a program to its end, and returns what a terminal of 80 by 24 then shows. The last line is left for the prompt. */
-export async function finalScreen(options: RunOptions): Promise<string> {
+export async function finalScreen(options: RunOptions, rows = 24): Promise<string> {
   const { stdout } = await run({
     ...options,
-    argv: ['sh', '-c', 'stty cols 80 rows 24; exec "$@"', 'sh', ...options.argv],
+    argv: ['sh', '-c', `stty cols 80 rows ${rows}; exec "$@"`, 'sh', ...options.argv],
     env: { ...options.env, TERM: 'xterm-256color' },
     terminal: true,
   });
-  const terminal = new xterm.Terminal({ cols: 80, rows: 24, allowProposedApi: true });
+  const terminal = new xterm.Terminal({ cols: 80, rows, allowProposedApi: true });
   await new Promise<void>((resolve) => terminal.write(stdout, resolve));
   // As in a selection that the user copies, a line that the terminal has broken is one line.
   const { active } = terminal.buffer;

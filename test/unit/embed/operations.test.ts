@@ -4,7 +4,7 @@ import { CELLS, describeCell, faultsOf, OPERATIONS } from '../../support/test-cl
 
 /** The methods that only the other modules of src/embed call. */
 const INTERNAL: Readonly<Record<string, readonly string[]>> = {
-  cluster: ['populate', 'renew'],
+  cluster: ['disableAuth', 'populate', 'renew'],
   member: ['begin', 'discard', 'disconnect', 'forbidStart', 'listen', 'openConnection', 'start', 'stopWithCluster'],
   clock: ['admit', 'catchUp', 'whenStill'],
   clients: ['admit'],

@@ -69,7 +69,7 @@ function expectOnScreen(screen: string, { code, level, text = '' }: Entry): void
   expect(screen.trimEnd()).not.toMatch(/context deadline exceeded$/);
   // Each run measures the pauses anew, so this run may only suspect the CPU.
   if (code === 'cpu-starved') return expect(screen).toMatch(/^slow/);
-  const mark = level === 'fail' ? 'FAIL' : '(WARN|advice)';
+  const mark = level === 'fail' ? 'FAIL' : '(WARN|note)';
   // The screen has the time of an exit among its evidence.
   const said = text.replace('context deadline exceeded', '').replace(/^etcd has exited.*?: /, '');
   const start = lettersOf(said).slice(0, COMPARED_LETTERS);

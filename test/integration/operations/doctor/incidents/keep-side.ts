@@ -31,6 +31,11 @@ export async function keepCluster(scene: Scene, kept: Host, others: readonly Hos
 /** Keeps the data of a host that runs alone, by restoring it on all hosts. */
 export async function keepData(scene: Scene, kept: Host, hosts: readonly Host[]): Promise<void> {
   await scene.paste(`etcdctl snapshot save now.db --only-endpoints=${kept.clientUrl}`);
+  await restoreOnAll(scene, hosts);
+}
+
+/** Restores the side that was saved to `now.db`. */
+export async function restoreOnAll(scene: Scene, hosts: readonly Host[]): Promise<void> {
   const peers = hosts.map(({ name, peerUrl }) => `--peer ${name}=${peerUrl}`).join(' ');
   for (const host of hosts) await host.process.stop();
   for (const host of hosts) {

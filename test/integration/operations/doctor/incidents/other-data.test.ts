@@ -3,7 +3,8 @@ import { cpSync, mkdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { manifest } from '../../../../support/host/node-layouts.ts';
-import { commandIn, describeIncidents, type Incident, nextFix } from './incident.ts';
+import { commandIn, describeIncidents, type Incident } from './incident.ts';
+import { restoreOnAll } from './keep-side.ts';
 import { commandOf, editsIn, MANIFESTS, onNode, put, putProcess } from './on-node.ts';
 import type { Host, Scene } from './scene.ts';
 
@@ -69,6 +70,7 @@ describeIncidents('on its node, the data lies elsewhere', [
     code: 'member-stopped',
     build: async (scene) => {
       await stopped(scene);
+      scene.screenRows = 30;
       const host = scene.host(1);
       cpSync(join(host.dataDir, 'member/snap'), `${host.dataDir}.bak/member/snap`, { recursive: true });
       renameSync(host.dataDir, join(scene.directory, 'disk'));
@@ -162,12 +164,10 @@ describeIncidents('on its node, the data lies elsewhere', [
       return onNode(scene, scene.host(1));
     },
     cure: async (scene, fix) => {
-      expect(fix).toContain('stop all members. On each');
-      const hosts = scene.running;
-      const fixes = [fix];
-      for (const host of hosts.slice(1)) fixes.push(await nextFix(scene, onNode(scene, host)));
-      for (const host of hosts) await host.process.stop();
-      return hosts.map((host, at) => startWithMount(scene, host, fixes[at] ?? '')).at(-1);
+      expect(fix).toMatch(/go back to .*m1\/orders, save both sides, .*help recovery/);
+      await scene.paste('etcdutl salvage m1/orders --output=now.db');
+      await restoreOnAll(scene, scene.running);
+      return onNode(scene, scene.host(1));
     },
   },
   {
@@ -175,6 +175,7 @@ describeIncidents('on its node, the data lies elsewhere', [
     code: 'data-lost',
     build: async (scene) => {
       await stopped(scene);
+      scene.screenRows = 30;
       const host = await scene.one();
       renameSync(host.dataDir, `${host.dataDir}.bak`);
       mkdirSync(host.dataDir);

@@ -184,6 +184,8 @@ export class Scene {
   clientFlags: string[] = [];
   /** Whether the findings include the advice about the etcd release. */
   judgesRelease = false;
+  /** A scene whose screen has many paths needs more rows, because its temporary folder makes each path 40 characters longer. */
+  screenRows = 24;
   /** The variables of the operator's shell, such as its zone. */
   variables: Record<string, string> = {};
   /** Called by `one` and `three`, once all members serve. */
@@ -325,10 +327,10 @@ export class Scene {
     };
   }
 
-  /** What a terminal of 80 by 24 shows after `doctor` has ended. */
+  /** What a terminal of 80 columns and `screenRows` shows after `doctor` has ended. */
   doctorScreen(...args: string[]): Promise<string> {
     this.screens.push(args.includes('--local') ? this.node : undefined);
-    return finalScreen(this.#doctorRun(args));
+    return finalScreen(this.#doctorRun(args), this.screenRows);
   }
 
   async doctor(...args: string[]): Promise<Diagnosis> {
