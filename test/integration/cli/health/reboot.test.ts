@@ -49,8 +49,9 @@ describe.concurrent("the manual's line for a reboot, on etcd 3.3", () => {
         await elect(network, leader);
         await Promise.all([network.cut(0, [2]), network.cut(2, [0])]);
         const cut = await paste(network);
-        expect(cut).toEqual({ code: 1, text: expect.stringMatching(/m1 must not stop\n$/) });
-        expect(cut.text).toContain(firstLine);
+        // The first command already fails if it asks the member that has lost its leader through the cut.
+        const refusal = new RegExp(`${firstLine}[^]*m1 must not stop\n$|^Error: the cluster has no leader`);
+        expect(cut).toEqual({ code: 1, text: expect.stringMatching(refusal) });
       });
     });
   }
