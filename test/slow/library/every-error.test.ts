@@ -91,12 +91,15 @@ async function contend(run: Run, takeTurns: (work: (held: Held) => Promise<void>
   await run.until(isFirstInQueue);
 }
 
+/** Beside the revocation, a release deletes the holder's key in case the job has taken that key off its lease. */
+const DETACHED_KEY_DELETION = 'Txn 2';
+
 const QUEUE_STEPS = {
   starting: ['LeaseGrant 1', 'LeaseKeepAlive 1', 'Txn 1'],
   waiting: ['Range 1', 'Watch 1', 'Range 2', 'Range 3', 'Range 4'],
-  holding: ['Watch 2', 'Range 5', 'Range 6', 'LeaseRevoke 1'],
+  holding: ['Watch 2', 'Range 5', 'Range 6', DETACHED_KEY_DELETION, 'LeaseRevoke 1'],
 };
-const SECOND_TURN = ['LeaseGrant 2', 'LeaseKeepAlive 2', 'Txn 2', 'Watch 3', 'Range 7', 'Range 8'];
+const SECOND_TURN = ['LeaseGrant 2', 'LeaseKeepAlive 2', 'Txn 3', 'Watch 3', 'Range 7', 'Range 8'];
 
 const HELPERS = [
   {
@@ -228,8 +231,8 @@ describe.each(HELPERS)('$name', (helper) => {
     240_000,
   );
 
-  // A renewal is repeated after such an error, and only a lost lease is reported.
-  it.each(steps.filter((step) => !step.startsWith('LeaseKeepAlive')))(
+  // A renewal is repeated after such an error, and only a lost lease is reported. A release is judged by its revocation.
+  it.each(steps.filter((step) => !step.startsWith('LeaseKeepAlive') && step !== DETACHED_KEY_DELETION))(
     'lead, withLock, register and liveMap report the error "corrupt cluster" if it occurs at the step %s',
     async (step) => {
       const error = etcdErrors.corrupt();
