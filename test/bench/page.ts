@@ -2,7 +2,7 @@
 import { groupBy } from '../../src/base/group-by.ts';
 import { CLUSTER_START } from './embed.ts';
 import { PAST_COMMANDS, pastSection } from './history.ts';
-import { COMPRESS_SECTION, podsSection } from './kubernetes.ts';
+import { COMPRESS_SECTION, ENCRYPT_SECTION, podsSection } from './kubernetes.ts';
 import { amount, isOurs, type Results, type Run } from './results.ts';
 import { table } from './section-text.ts';
 import { UNEVEN_COMMANDS, unevenSection } from './uneven.ts';
@@ -47,6 +47,7 @@ const ROWS: readonly Row[] = [
     section: podsSection(flags),
   })),
   { label: '`snapshot save --compress`, 1 GB', section: COMPRESS_SECTION },
+  { label: '`snapshot save --encrypt`, 1 GB', section: ENCRYPT_SECTION },
   { label: '`txn`, 50,000 puts', section: 'etcdctl txn, 50000 puts' },
   { label: '`watch`, 10,000 events', section: 'etcdctl watch of 10000 events' },
   { label: '`snapshot status`, 300 MiB', section: 'etcdutl snapshot status of 300 MiB' },
