@@ -166,7 +166,9 @@ export async function saveBackup(dependencies: BackupDependencies, options: Back
     const message = `${saved.path} was kept, but there is no room to unpack and check the backups: none was removed`;
     throw new KeptBackupError('not-rotated', message, [noRoom.message], result);
   }
-  histories?.remember(saved, result.sha256, chain);
+  // The rotation finds out which backups are intact, so the results are stored after it, also if it fails.
+  using atEnd = new DisposableStack();
+  atEnd.defer(() => histories?.remember(saved, result.sha256, chain));
   if (!hasRules(keep)) return result;
   const warnings = [...result.warnings, ...packedBackupWarnings(files, directory, clusterId)];
   if (histories === undefined) return { ...result, warnings: [...warnings, warning`no older snapshot was removed`] };

@@ -154,6 +154,15 @@ describe('the hidden file of comparisons', () => {
     expect(await unpackedBy(writes(8), 0)).toBe(2);
   });
 
+  it('remembers the backups that a rotation has found intact, as in a folder of 5.0', async () => {
+    bench.files.remove(HIDDEN);
+    await bench.save(writes(7), 6);
+    const open = vi.spyOn(bench.files, 'open');
+    await bench.save(writes(8), 6);
+    // The run reads the file's end and hashes the file. Unpacking it would open it a third time.
+    expect(open.mock.calls.filter(([path]) => path.includes('-r5.'))).toHaveLength(2);
+  });
+
   it('does not vouch for another snapshot that was put under a known name', async () => {
     const path = `/b/${bench.files.list('/b').find((name) => name.includes('-r4.'))}`;
     bench.files.put(path, gzipSync(snapshotAfter('x=1 y=1 z=1')));
