@@ -1,4 +1,4 @@
-import { Etcd3 } from 'etcd3';
+import { Etcd3, type Watcher } from 'etcd3';
 import type { EtcdRelease } from '../support/servers/binaries.ts';
 import { startCluster } from '../support/servers/etcd-server.ts';
 import { clientPackage } from './package.ts';
@@ -11,10 +11,11 @@ const keys = Array.from({ length: WATCHES }, (_, index) => `key${index}`);
 const contenders: Readonly<Record<string, (endpoint: string) => Promise<{ close(): unknown }>>> = {
   etcd3: async (hosts) => {
     const client = new Etcd3({ hosts });
-    const watchers = [];
+    const watchers: Watcher[] = [];
     for (const key of keys) watchers.push(await client.watch().key(key).create());
     for (const watcher of watchers) watcher.on('error', () => undefined);
-    return client;
+    // An open watcher of a closed client keeps the process alive.
+    return { close: () => Promise.all(watchers.map((watcher) => watcher.cancel())).then(() => client.close()) };
   },
   ours: async (endpoints) => {
     const etcd = await clientPackage().connect({ endpoints, timeoutMs: 60_000 });
