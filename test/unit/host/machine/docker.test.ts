@@ -5,7 +5,7 @@ import { withText } from '../../../support/advice.ts';
 import { nodeLayouts } from '../../../support/host/node-layouts.ts';
 import { connect, ports } from '../../../support/host/local-node.ts';
 import { type Changes, DockerHost, type Name, STOPPED } from '../../../support/host/docker-host.ts';
-import { needs } from '../../../support/skipped.ts';
+import { itWith, needs } from '../../../support/skipped.ts';
 
 const VOLUME = '/var/lib/docker/volumes/mm/_data';
 const GUEST = 64321;
@@ -175,7 +175,8 @@ describe('choosing a container', () => {
     expect(find(host).definition?.dataDir).toBe(host.at('/mnt/docker/volumes/mm/_data'));
   });
 
-  it.each(['--config-file=/opt/docker.json', '--config-file\0/opt/docker.json'])(
+  // Only the flags of a daemon that root runs are trusted.
+  itWith('root').each(['--config-file=/opt/docker.json', '--config-file\0/opt/docker.json'])(
     'the settings of a daemon that runs with %j are read from that file',
     (flag) => {
       const host = hostWith({ 'milvus-etcd': { ...STOPPED, dataRoot: '/mnt/docker' } });
