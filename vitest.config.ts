@@ -3,7 +3,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { DEPTH } from './test/support/depth.ts';
-import { ALONE, GATE, isHeavy, isListed, QUICK, requireTiers, SCENARIOS, workerOf } from './test/tiers.ts';
+import { ALONE, GATE, HEAVIEST, isHeavy, isListed, QUICK, requireTiers, SCENARIOS, workerOf } from './test/tiers.ts';
 
 const root = import.meta.dirname;
 
@@ -22,6 +22,7 @@ function quickProjectOf(file: string, folder: string): string {
 /** test/tiers.ts says when a file runs. Its project only says how. */
 function projectsOf(file: string): string[] {
   const [, folder = ''] = file.split('/');
+  if (DEPTH === 'gate' && isListed(HEAVIEST, file)) return [];
   if (isListed(QUICK, file) || isHeavy(file))
     return [quickProjectOf(file, folder), ...(file.startsWith(SCENARIOS) && DEPTH !== 'gate' ? ['system'] : [])];
   if (DEPTH === 'gate' && !isListed(GATE, file)) return [];

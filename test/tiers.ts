@@ -24,9 +24,19 @@ export const QUICK = [
 
 /**
  * A heavy file needs no more than a file of `npm test`, but takes a second of CPU time or more. `npm run test:heavy`
- * runs these files, and so does the gate.
+ * runs these files, and so does the gate, apart from `HEAVIEST`.
  */
 export const isHeavy = (file: string): boolean => file.endsWith('.heavy.test.ts');
+
+/** The heavy files for which the gate has no time. Files that guard against a loss of data do not belong here. */
+export const HEAVIEST = [
+  ...inFolder('unit', 'base/large-limits.heavy', 'damaged-input.property.heavy', 'library/silence.heavy'),
+  ...inFolder('unit', 'cli/commands/offline/failing-closes.heavy', 'operations/backup/months.heavy'),
+  ...inFolder('integration/cli/commands', 'broken-output.heavy'),
+  ...inFolder('integration/scenarios', 'usage.heavy', 'watch-flags.heavy'),
+  ...inFolder('integration/server/embed', 'forgotten-stop.heavy', 'leftovers.isolated.heavy', 'sandbox.heavy'),
+  ...inFolder('integration/server/process', 'http.heavy', 'manifest.heavy'),
+];
 
 /**
  * Which worker a quick or heavy file gets. The mark stands before `.heavy`, if the name has both.
@@ -87,8 +97,8 @@ export const GATE = [
   // The manual and the npm package.
   ...inFolder('integration/package', 'examples/pages', 'install/package', 'start-up', 'tour'),
 
-  // Containers, shares and other hosts.
-  ...inFolder('integration/package/standalone', 'container', 'hosts'),
+  // The standalone executable in a container.
+  ...inFolder('integration/package/standalone', 'container'),
 ];
 
 /** The files below test/integration that run only in the full run. A folder is not listed, as it would hide a new file. */
@@ -194,6 +204,7 @@ export const FULL_ONLY = [
     'empty-root-clients',
     'empty-root',
     'foreign-roots',
+    'hosts',
     'large',
     'machine',
     'ordinary-system',
@@ -224,24 +235,18 @@ export const GATE_INCIDENTS = [
   'an expired client certificate of the API server',
   'a peer certificate of another authority, from outside',
   'a second voter that never started',
-  'a member that was wiped but not removed',
   'a database that a power failure has left older than the last snapshot',
   'a new member with the old data of another cluster',
   'a leftover --force-new-cluster',
   'a second manifest',
   'three restored clusters with equal IDs',
-  'a member that --force-new-cluster has split from two others',
 ];
 
-/** In the gate, the matrix runs a command that uses a cluster only in these states, which are the most likely to cost data. */
-export const GATE_STATES = [
-  'healthy',
-  'member cut off',
-  'restored, and past the old revision',
-  'killed midway, run again',
-  'twice at once',
-  'full disk',
-] as const;
+/** In the gate, the matrix runs a command only in these states, which are the most likely to cost data. */
+export const GATE_STATES = ['healthy', 'member cut off', 'restored, and past the old revision', 'full disk'] as const;
+
+/** The gate adds these states for a command that changes a cluster or a file. Each cell starts several processes. */
+export const GATE_STATES_OF_WRITERS = ['killed midway, run again', 'twice at once'] as const;
 
 /** The files of the full run that depend on the machine's speed. Each takes the whole budget of servers. */
 export const ALONE = [

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { DEPTH } from '../support/depth.ts';
-import { GATE_STATES } from '../tiers.ts';
+import { GATE_STATES, GATE_STATES_OF_WRITERS } from '../tiers.ts';
 import { type Result, runInProcess, runProcess, stepVariables } from './execute.ts';
 import type { Job, Row, Rows } from './row.ts';
 import type { Route } from './routes.ts';
@@ -181,7 +181,10 @@ async function checkAlarms(row: NamedRow, state: Column, first: Checked[]): Prom
   expect(falseAlarm(second), describeResults(second)).toBeUndefined();
 }
 
-const gateStates = new Set<StateName>(GATE_STATES);
+function gateStatesOf({ isVariant, changes, stores }: Row): readonly StateName[] {
+  if (isVariant) return ['healthy'];
+  return changes || stores ? [...GATE_STATES, ...GATE_STATES_OF_WRITERS] : GATE_STATES;
+}
 
 /** Defines a test for each selected cell. The commands that change nothing share the cluster of a state. */
 export function testCells(
@@ -193,7 +196,7 @@ export function testCells(
   const rows = Object.entries(table).map(([name, row]) => ({ ...row, name }));
   const applies = (row: NamedRow, state: StateName) =>
     (!row.isOffline || 'isLocal' in states[state]) &&
-    (DEPTH !== 'gate' || row.isOffline || (row.isVariant ? state === 'healthy' : gateStates.has(state))) &&
+    (DEPTH !== 'gate' || gateStatesOf(row).includes(state)) &&
     (start !== embedded || !('needsRealEtcd' in states[state])) &&
     isSelected(row, state);
   const started = new Map<string, ReturnType<typeof runRows>>();

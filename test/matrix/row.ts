@@ -59,6 +59,10 @@ export interface Row {
   readonly printsNoUndo?: boolean;
   /** The row only adds flags to another row, so the gate runs it in a healthy cluster alone. */
   readonly isVariant?: boolean;
+  /**
+   * The command writes files or another cluster. Without this or `changes`, it only prints, so the gate does not pause it.
+   */
+  readonly stores?: boolean;
   readonly isOffline?: boolean;
   readonly readsDataDirs?: boolean;
   /** Runs while the cluster is still healthy. */

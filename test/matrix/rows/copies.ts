@@ -11,6 +11,7 @@ const disclaimer = /may lack recent writes/;
 /** @param flags those of the earlier backup */
 const rotation = (flags: string): Row => ({
   needs: ['quorum', 'root', 'disk', 'history'],
+  stores: true,
   disclaimer,
   choosesMember: true,
   async prepare(world) {
@@ -55,6 +56,7 @@ export const copyRows: Rows = {
   },
   'etcdctl snapshot save': {
     needs: ['quorum', 'root', 'disk'],
+    stores: true,
     disclaimer,
     choosesMember: true,
     async prepare(world) {
@@ -71,6 +73,7 @@ export const copyRows: Rows = {
   'etcdctl snapshot save --compress --keep-last=1 --dir': rotation('--compress'),
   'etcdctl make-mirror --once --prefix=/app/ --checkpoint': {
     needs: ['quorum', 'endpoints', 'history', 'disk', 'agreement'],
+    stores: true,
     choosesMember: true,
     waits: true,
     async prepare(world) {

@@ -56,6 +56,8 @@ const onFiles = (prepare: (input: Input) => Job | Promise<Job>): Row => ({
   },
 });
 
+const storing = (prepare: (input: Input) => Job | Promise<Job>): Row => ({ ...onFiles(prepare), stores: true });
+
 const printing = (check: (out: string, keys: Keys) => void, moreArgs = ''): Row =>
   onFiles(({ snapshot, keys }) => ({ args: `${snapshot} ${moreArgs}`, goal: ({ out }) => check(out, keys) }));
 
@@ -63,7 +65,7 @@ const sizeOf = (keys: Keys): number => Object.keys(keys).length;
 
 /** Adds a context named `kept`, and then checks that the command does not lose it. */
 const onContexts = (name: string, goal: (list: string) => void): Row =>
-  onFiles(async ({ world }) => {
+  storing(async ({ world }) => {
     // `context use` refuses a context for another cluster than that of the variables.
     await world.must(`etcdctl context add kept --endpoints=${world.env['ETCDCTL_ENDPOINTS']} --yes`);
     await world.must('etcdctl context add removed --endpoints=127.0.0.1:1 --yes');
@@ -105,7 +107,7 @@ export const fileRows: Rows = {
     const saved = await eventually(() => world.must(`etcdctl snapshot save --dir=${folder}`));
     return { args: folder, goal: ({ out }) => expect(out).toContain(`sound, ${saved.out}`) };
   }),
-  'etcdutl snapshot restore --as=m1 --replace': onFiles(async ({ world, keys, dataDir, folder }) => {
+  'etcdutl snapshot restore --as=m1 --replace': storing(async ({ world, keys, dataDir, folder }) => {
     await world.store.put({ '/other/restored': 'x' });
     const restored = await world.store.keys();
     const databases = () =>
@@ -119,12 +121,12 @@ export const fileRows: Rows = {
       },
     };
   }),
-  'etcdutl defrag': onFiles(({ world, keys, dataDir }) => ({
+  'etcdutl defrag': storing(({ world, keys, dataDir }) => ({
     args: `--data-dir=${dataDir}`,
     goal: () => world.must(`etcdutl snapshot verify ${dataDir}`),
     safety: async () => expect(await world.keysIn(dataDir)).toEqual(keys),
   })),
-  'etcdutl compact': onFiles(({ world, keys, dataDir }) => ({
+  'etcdutl compact': storing(({ world, keys, dataDir }) => ({
     args: dataDir,
     async goal() {
       const { out } = await world.must(`etcdutl compact ${dataDir} --dry-run -w json`);
@@ -147,7 +149,7 @@ export const fileRows: Rows = {
   })),
   'etcdutl salvage': {
     // The input is a write-ahead log without its database.
-    ...onFiles(async ({ world, folder }) => {
+    ...storing(async ({ world, folder }) => {
       const keys = await world.store.keys();
       const revision = await world.store.sync();
       // Write one more entry, because the log records that an entry is committed only when the next entry is written.

@@ -12,14 +12,14 @@ import { RECORDED_SERIES, Recording } from './recording.ts';
 import { topologies, type Topology } from './topology.ts';
 import { Twins } from './twins.ts';
 
-/** To stay within its time, the gate compares the longest suites only with the recording. */
-const LONGEST: readonly SuiteName[] = ['auth', 'kv', 'lease', 'member', 'runbook', 'user'];
+/** To stay within its time, the gate runs only these suites on real etcd. It compares the others with the recording. */
+const ON_REAL_ETCD_IN_GATE: readonly SuiteName[] = ['endpoint', 'txn'];
 
 /** The releases to compare with, such as `3.5`. 3.3 is compared only if it is named. */
 const wantedFor = (name: SuiteName): readonly string[] =>
   process.env.PARITY_SERIES?.split(',') ??
   byDepth({
-    gate: [...(LONGEST.includes(name) ? [] : ['3.5']), RECORDED_SERIES],
+    gate: [...(ON_REAL_ETCD_IN_GATE.includes(name) ? ['3.5'] : []), RECORDED_SERIES],
     full: ['3.4', '3.5', RECORDED_SERIES],
   });
 

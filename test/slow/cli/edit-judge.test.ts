@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Client } from '../../../src/client/index.ts';
 import { findReleases, lastOrEach } from '../../support/servers/binaries.ts';
 import { runCli } from '../../support/cli.ts';
-import { byDepth, seeds } from '../../support/depth.ts';
+import { byDepth, DEPTH, seeds } from '../../support/depth.ts';
 import { type Job, NEW_TEXT, type Observed, saysUnknown, violationsOf } from '../../support/edit-judge/model.ts';
 import { LinkedCluster, ourEtcdctl, type Subject } from '../../support/edit-judge/trial.ts';
 import { bytes } from '../../support/fakes/key-store.ts';
@@ -94,7 +94,8 @@ describe.each(releases)('changes of keys on etcd $version', (release) => {
     expect(problemsIn(observed)).toEqual([]);
   });
 
-  if (release !== releases[0]) return;
+  // These tests are about the judge itself, which a change of the product does not affect.
+  if (release !== releases[0] || DEPTH === 'gate') return;
 
   it.each(WRONG)('the judge notices if %s', async (_, command, subject, violation) => {
     const found: string[] = [];

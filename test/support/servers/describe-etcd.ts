@@ -16,14 +16,14 @@ export function describeNewestEtcd(name: string, body: (release: EtcdRelease) =>
   describeReleases(lastOrEach(findReleases()), name, body);
 }
 
-/** A suite for each of these releases. The gate leaves out those between 3.3 and the last one. */
+/** A suite for each of these releases. The gate takes only 3.3 if it is among them, and otherwise the last one. */
 export function describeReleases(
   releases: readonly EtcdRelease[],
   name: string,
   body: (release: EtcdRelease) => void,
 ): void {
-  const isInGate = ({ series }: EtcdRelease, at: number): boolean => series === '3.3' || at === releases.length - 1;
-  for (const release of byDepth({ gate: releases.filter(isInGate), full: releases }))
+  const inGate = releases.find(({ series }) => series === '3.3') ?? releases.at(-1);
+  for (const release of byDepth({ gate: releases.filter((each) => each === inGate), full: releases }))
     describe(`${name} ${release.version}`, () => body(release));
   if (releases.length === 0) skipped(name, 'needs a real etcd');
 }

@@ -1,11 +1,11 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { depthOf } from '../../support/depth.ts';
-import { ALONE, FULL_ONLY, GATE, GATE_INCIDENTS, isListed, QUICK, requireTiers } from '../../tiers.ts';
+import { ALONE, FULL_ONLY, GATE, GATE_INCIDENTS, HEAVIEST, isListed, QUICK, requireTiers } from '../../tiers.ts';
 
 // vitest ignores a name that matches nothing, so a file that was renamed would leave its tier unnoticed.
 it('every file that a tier lists exists', () => {
-  expect([...QUICK, ...GATE, ...FULL_ONLY, ...ALONE].filter((path) => !existsSync(path))).toEqual([]);
+  expect([...QUICK, ...GATE, ...HEAVIEST, ...FULL_ONLY, ...ALONE].filter((path) => !existsSync(path))).toEqual([]);
 });
 
 it('an integration test without a tier is an error that names the file', () => {

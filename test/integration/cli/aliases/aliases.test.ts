@@ -62,7 +62,7 @@ for (const shell of release === undefined
   : byDepth<(keyof typeof SHELLS)[]>({ gate: ['bash'], full: ['bash', 'zsh'] })) {
   if (spawnSync(SHELLS[shell], ['-c', ':']).status !== 0) skipped(`pasting in ${shell}`, `needs ${shell}`);
   else
-    for (const alias of ['semicolon', 'exec'] as const)
+    for (const alias of byDepth<Desk['alias'][]>({ gate: ['semicolon'], full: ['semicolon', 'exec'] }))
       describe(`in ${shell}, under the ${alias} alias`, () => pasteAll(shell, alias));
 }
 
