@@ -187,6 +187,13 @@ describe('member replace of a member that is named after its host', () => {
       expect({ code, out }).toEqual({ code: 0, out: expect.stringMatching(/^1\/2 keep the learner m3,/) });
     },
   );
+
+  it('member replace does not take another member of that host for the old member', async () => {
+    const neighbour = { ...members[1]!, peerURLs: ['http://m3:12380'] };
+    const stubs = { memberList: () => ({ members: [members[0]!, neighbour, unstarted] }) };
+    const { code, out } = await runPlain(['m3', '--peer-urls=http://m3:2380', '--name=m3', '--dry-run'], stubs);
+    expect({ code, out }).toEqual({ code: 0, out: expect.stringMatching(/^1\/2 keep the learner m3,/) });
+  });
 });
 
 describe('on kubeadm', () => {
