@@ -22,6 +22,8 @@ export class Comparisons {
   /** The SHA-256 of each whole file that was found intact, by its fingerprint. */
   readonly #hashes = new Map<string, string>();
   readonly #fingerprints = new Map<string, string>();
+  /** The SHA-256 of each file that this run has read, by its path. */
+  readonly #readHashes = new Map<string, Promise<string>>();
 
   /** @param backup any backup of the history */
   constructor(files: FileSystem, { path, clusterId, history }: BackupFile) {
@@ -47,13 +49,24 @@ export class Comparisons {
    * @throws FileError, the errors of `check`
    */
   async isIntact(file: BackupFile, check: () => Promise<boolean>): Promise<boolean> {
-    const whole = createHash('sha256');
-    using opened = this.#files.open(file.path, 'read');
-    for await (const chunk of chunksOf(opened)) whole.update(chunk);
-    const sha256 = whole.digest('hex');
+    const sha256 = await this.hashOf(file);
     if (this.#hashes.get(this.#fingerprintOf(file)) !== sha256 && !(await check())) return false;
     this.noteIntact(file, sha256);
     return true;
+  }
+
+  /**
+   * Reads a file only once. Call this before the file is unpacked, because a later hash could include damage that the
+   * unpacking has not seen.
+   * @throws FileError
+   */
+  hashOf({ path }: BackupFile): Promise<string> {
+    return this.#readHashes.getOrInsertComputed(path, async () => {
+      const whole = createHash('sha256');
+      using opened = this.#files.open(path, 'read');
+      for await (const chunk of chunksOf(opened)) whole.update(chunk);
+      return whole.digest('hex');
+    });
   }
 
   noteIntact(file: BackupFile, sha256: string): void {

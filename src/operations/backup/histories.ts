@@ -193,8 +193,11 @@ export class Histories {
   }
 
   async #withDatabase<T>({ path, isCompressed }: Stored, work: (database: Database) => T | Promise<T>): Promise<T> {
-    const plain = isCompressed ? await this.#copies.open(path) : { files: this.#files, path };
-    return withDatabase(plain.files, plain.path, work);
+    if (!isCompressed) return withDatabase(this.#files, path, work);
+    const backup = this.#backups.find((file) => file.path === path);
+    if (backup !== undefined) await this.#comparisonsOf(backup).hashOf(backup);
+    const copy = await this.#copies.open(path);
+    return withDatabase(copy.files, copy.path, work);
   }
 }
 

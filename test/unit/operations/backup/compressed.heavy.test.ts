@@ -183,3 +183,25 @@ describe('the hidden file of comparisons', () => {
     expect((await bench.save(writes(7), 1)).removed).toHaveLength(6);
   });
 });
+
+it('the hidden file does not vouch for a backup that was damaged during the run that compared it', async () => {
+  // The damage has to lie before the file's last 4096 bytes, by which a backup is known.
+  const large = `large=${createHash('shake256', { outputLength: 10_000 }).digest('hex')}`;
+  const save = (count: number, last?: number) => bench.save(`${large} ${writes(count)}`, last);
+  await save(1);
+  await save(2);
+  const { path } = await save(3);
+  await save(4);
+  const damaged = flipped(bench.files.bytes(path), 60);
+  bench.files.remove(HIDDEN);
+  let copies = 0;
+  // The fifth copy is that of the oldest backup, so all others have been unpacked by then.
+  bench.machine.disk.fault = (operation, opened) => {
+    if (operation === 'open' && opened.startsWith('/tmp/') && ++copies === 5) bench.files.put(path, damaged);
+    return undefined;
+  };
+  await save(5, 4);
+  expect((await save(6, 4)).warnings).toEqual([
+    expect.objectContaining({ text: expect.stringContaining(`${path} is damaged`) }),
+  ]);
+});
