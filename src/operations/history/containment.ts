@@ -126,9 +126,12 @@ async function compareWrites(
   const present = await readSample(read, sample, 0n);
   if (present.some((each) => isContradicted(each, revision))) return 'differ';
   const isLatest = history.isWhole && revision === history.position?.revision;
-  const older = isLatest ? await keysCreatedUntil(read, sample, revision, dbSize) : [];
+  const isAllGone = hasLostAllKeys(present);
+  // That all keys are gone withholds a start, so a failure of this further read must not hide it.
+  const orNone = (error: unknown) => (isAllGone && error instanceof ClientError ? [] : Promise.reject(error));
+  const older = isLatest ? await keysCreatedUntil(read, sample, revision, dbSize).catch(orNone) : [];
   if (older.some((pair) => history.createRevisionOf(pair.key) !== pair.create_revision)) return 'differ';
-  if (hasLostAllKeys(present)) return 'all-gone';
+  if (isAllGone) return 'all-gone';
   return present.some(({ pair, theirs }) => pair?.lease === 0n && theirs === undefined) ? 'gone' : 'hidden';
 }
 

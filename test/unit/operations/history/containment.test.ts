@@ -1,5 +1,6 @@
 /** Whether a cluster contains the history of a member's files. test/slow/doctor/histories asks that on real etcd. */
 import { expect, it } from 'vitest';
+import { ClientError } from '../../../../src/client/index.ts';
 import { openStoredHistory } from '../../../../src/offline/rescue/index.ts';
 import { measureContainment } from '../../../../src/operations/history/index.ts';
 import { dataDirPaths } from '../../../../src/storage/schema/index.ts';
@@ -83,6 +84,18 @@ it.each<[string, string, Cluster]>([
   ],
 ])('the answer for a cluster that %s is "%s"', async (_, expected, cluster) => {
   expect(await measure(cluster)).toBe(expected);
+});
+
+it('a cluster that has none of the keys lacks the history, also if the user may not list its keys', async () => {
+  const store = new FakeStore().write(...SHARED, '/k/a /k/b /k/c');
+  store.compacted = store.revision;
+  const { kv } = await store.access().client();
+  const access = store.access({
+    kv: { range: (request) => (request.range_end?.length ? new ClientError('rpc', 'denied') : kv.range(request)) },
+    maintenance: { status: { version: '3.3.15', raftIndex: 100n, raftTerm: 2n } },
+  });
+  using history = await openStoredHistory(dependenciesOf(memberLog().files()), dataDirPaths('/data'));
+  expect(await measureContainment(access, ['127.0.0.1:1'], history)).toMatchObject({ answer: 'lacks' });
 });
 
 it('an entry that was never committed does not count', async () => {
