@@ -56,9 +56,17 @@ const flags = {
   ),
 } as const;
 
-/** Kept data has its authentication until `--auth=false` ends it, so `--tls` alone would still demand the login. */
-function defaultAuthNote({ dataDir }: SandboxOptions): Message {
-  const forCertificates = dataDir === undefined ? '--tls' : '--tls --auth=false';
+/** Returns the flags that a command line lacks to demand a certificate of every client. */
+function flagsForCertificates({ tls, certificates, clientCertAuth = true }: SandboxOptions): string[] {
+  if (certificates) return certificates.client ? [] : ['--tls-client-cert=FILE', '--tls-client-key=FILE'];
+  if (!tls) return ['--tls'];
+  return clientCertAuth ? [] : ['--client-cert-auth=true'];
+}
+
+/** Kept data has its authentication until `--auth=false` ends it, so certificates alone would not replace the login. */
+function defaultAuthNote(options: SandboxOptions): Message {
+  const endsLogin = options.dataDir === undefined ? [] : ['--auth=false'];
+  const forCertificates = [...flagsForCertificates(options), ...endsLogin].join(' ');
   return explained('sandbox: the keys are from a real cluster, so clients need the login in ETCDCTL_USER', [
     hint`for client certificates instead of a login, give ${forCertificates}. To let every account of this host read the keys, give --auth=false`,
   ]);

@@ -71,6 +71,24 @@ async function runSandbox(argv: readonly string[], doubles: Doubles = {}): Promi
   return { code, io, events, started, children, childEnv };
 }
 
+it.each([
+  ['', '--tls'],
+  ['--data-dir=kept', '--tls --auth=false'],
+  ['--data-dir=kept --tls', '--auth=false'],
+  ['--data-dir=kept --tls --client-cert-auth=false', '--client-cert-auth=true --auth=false'],
+  ['--tls-ca=a --tls-cert=b --tls-key=c', '--tls-client-cert=FILE --tls-client-key=FILE'],
+])('sandbox %s names all flags with which certificates replace the login', async (given, advised) => {
+  const start: StartSandbox = async () => ({
+    endpoints: [],
+    env: {},
+    envFile: '/tmp/sandbox/env',
+    hasDefaultAuth: true,
+    stop: async () => undefined,
+  });
+  const { io } = await runSandbox([...given.split(' ').filter(Boolean), '--', 'true'], { start });
+  expect(io.err()).toContain(`instead of a login, give ${advised}. `);
+});
+
 it('sandbox --data takes the newest backup of a folder', async () => {
   const folder = temporaryFolder('backups-');
   const pathOf = (day: number): string => join(folder, `etcd-2020-01-0${day}.db`);
