@@ -89,7 +89,8 @@ function requireWholeNames(entries: List<KeyAndValue>, { fromPrefix, toPrefix }:
   const renaming = new Renaming(fromPrefix, toPrefix);
   for (const { key } of entries) if (hasPrefix(key, fromPrefix)) renaming.add(key);
   const doubt = renaming.doubt(['the old prefix', 'the new prefix']);
-  if (doubt?.isSerious) throw new Error(`${doubt.lines[0]}: ${doubt.fix ?? 'end both prefixes with a slash'}`);
+  const withSlashes = `end ${fromPrefix.length > 0 ? 'both prefixes' : 'the new prefix'} with a slash`;
+  if (doubt?.isSerious) throw new Error(`${doubt.lines[0]}: ${doubt.fix ?? withSlashes}`);
 }
 
 async function keysOf(data: NonNullable<ClusterOptions['data']>, options: Reading): Promise<FirstKeys> {

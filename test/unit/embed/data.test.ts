@@ -98,6 +98,11 @@ describe('a cluster begins with the keys', () => {
     await expect(begun({ '/shop/a': '1' }, mapping)).rejects.toThrow(cause);
   });
 
+  it('startCluster refuses a new prefix that runs into the names of the keys, and takes it with a slash', async () => {
+    await expect(begun({ a: '1' }, { toPrefix: 'test1' })).rejects.toThrow('"test1a": end the new prefix with a slash');
+    await expect(begun({ a: '1' }, { toPrefix: 'test1/' })).resolves.toEqual({ 'test1/a': '1' });
+  });
+
   it("startCluster's flatten option refuses two leaves with the same key, and a snapshot", async () => {
     const data = { a: { b: 1 }, 'a/b': 2 };
     await expect(begun(data, { flatten: true })).rejects.toThrow('has "/a/b" twice');
