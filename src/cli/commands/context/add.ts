@@ -22,7 +22,7 @@ import {
 import { completed, ContextStore, loginOfVariables, readsLocal } from '../../connection/contexts/index.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { bool, type FlagSpecs, type FlagValues, freeText, string } from '../../flags/index.ts';
-import { discoverMembers, withOneCluster } from './discover.ts';
+import { checkedEndpoints, discoverMembers } from './discover.ts';
 import { fetchCertificates } from './fetch-certificates.ts';
 import { requireLastingPaths } from './lasting-paths.ts';
 import { connectionOfNode, connectionOfText, connectionOfVariables } from './source.ts';
@@ -141,9 +141,10 @@ async function run(context: Context, options: Options): Promise<void> {
   let isProtected: boolean;
   try {
     const lists = options.endpointLists?.lists;
-    const checked = lists ? await withOneCluster(context, connection, lists) : connection;
     const knownAs = targetFlags.some((flag) => typed[flag] !== undefined) ? undefined : amended?.knownAs;
-    const unchanged = { connection: checked, knownAs };
+    const endpoints =
+      lists && (await checkedEndpoints(context, withLogin(context, name, { connection, knownAs }), lists));
+    const unchanged = { connection: { ...connection, ...(endpoints && { endpoints }) }, knownAs };
     const addressed = discover ? await withMembers(context, name, unchanged) : unchanged;
     warnOfFiles(context, connection);
     stored = withoutExportedPassword(context, addressed.connection, options);
@@ -252,15 +253,18 @@ async function withRoute(
   return fixed;
 }
 
+/** The checks log in as every command of this context does, but the exported password is not stored. */
+function withLogin({ io }: Context, name: string, { connection, knownAs = [] }: Addressed): Connection {
+  return { ...connection, ...loginOfVariables(io.env, { name, connection, knownAs }) };
+}
+
 /** Replaces the given endpoints with the endpoints of all members. */
 async function withMembers(
   context: Context,
   name: string,
   { connection, knownAs = [] }: Addressed,
 ): Promise<Addressed> {
-  // The discovery logs in as every command of this context does, but the exported password is not stored.
-  const login = loginOfVariables(context.io.env, { name, connection, knownAs });
-  const { endpoints, undialed } = await discoverMembers(context, { ...connection, ...login });
+  const { endpoints, undialed } = await discoverMembers(context, withLogin(context, name, { connection, knownAs }));
   return {
     connection: { ...withoutOverridden(connection, (flag) => flag === 'endpoints'), endpoints },
     knownAs: distinctEndpoints([...knownAs, ...undialed]).filter((address) => !includesEndpoint(endpoints, address)),

@@ -18,15 +18,14 @@ const isOnLoopback = (url: string): boolean => isLoopback(hostOf(url));
  * Under an alias, the typed `--endpoints` add up with the alias's, and the context would mix two clusters.
  * @throws {CliError} exit code 1 if the lists name different clusters
  */
-export async function withOneCluster(
+export async function checkedEndpoints(
   context: Context,
   connection: Connection,
   lists: readonly EndpointList[],
-): Promise<Connection> {
+): Promise<EndpointList | undefined> {
   const config = await configOf(context, connection).catch(() => undefined);
   // A context may name files that do not exist yet. Nothing can be asked then.
-  if (config === undefined) return connection;
-  return { ...connection, endpoints: await endpointsOfOneCluster(context, { lists, config }) };
+  return config && endpointsOfOneCluster(context, { lists, config });
 }
 
 interface Discovered {

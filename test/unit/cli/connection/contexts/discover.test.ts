@@ -85,6 +85,13 @@ it("a discovery logs in with the exported password of the context's user, and do
   expect(home.read('prod')).toEqual({ version: 1, endpoints: [FIRST, SECOND], user: 'root' });
 });
 
+it('two lists of endpoints are compared with the exported password, and are refused if their clusters differ', async () => {
+  const listeners = { [FIRST]: prod, [TUNNEL]: cluster([LOOPBACK], 8n) };
+  const line = `context add prod --user=root --endpoints=${FIRST} --endpoints=${TUNNEL}`;
+  const { code, err } = await run(line, listeners, { ETCDCTL_PASSWORD: 'hunter2' });
+  expect([code, err]).toEqual([1, expect.stringContaining('different clusters')]);
+});
+
 it('a discovery is refused if its endpoints lead to different clusters', async () => {
   const stored = { endpoints: [TUNNEL, FIRST] };
   home.write('prod', stored);
