@@ -128,7 +128,10 @@ async function compareWrites(
   const isLatest = history.isWhole && revision === history.position?.revision;
   const isAllGone = hasLostAllKeys(present);
   // That all keys are gone withholds a start, so a failure of this further read must not hide it.
-  const orNone = (error: unknown) => (isAllGone && error instanceof ClientError ? [] : Promise.reject(error));
+  const orNone = (error: unknown): KeyValue[] => {
+    if (isAllGone && error instanceof ClientError) return [];
+    throw error;
+  };
   const older = isLatest ? await keysCreatedUntil(read, sample, revision, dbSize).catch(orNone) : [];
   if (older.some((pair) => history.createRevisionOf(pair.key) !== pair.create_revision)) return 'differ';
   if (isAllGone) return 'all-gone';
