@@ -11,9 +11,13 @@ describeReleases(findReleases(process.env, ['3.3']), 'the v2 members and users, 
   it("users, roles and passwords equal Go's", async () => {
     const pair = await Pair.start({ release });
     // etcd checks the password of each request, which can exceed Go's timeout of one second on a busy machine.
-    const go = '$GO --timeout=30s --total-timeout=60s -u root:secret';
+    const patience = '--timeout=30s --total-timeout=60s';
+    const go = `$GO ${patience} -u root:secret`;
     pair.effect = `for c in "ls -r" "user list" "user get ann" "role get app"; do ${go} $c; done 2>&1`;
-    await expectSame(pair, AUTH);
+    await expectSame(
+      pair,
+      AUTH.map((line) => line.replaceAll('etcdctl ', `etcdctl ${patience} `)),
+    );
   });
 
   it("a member is listed, added, changed and removed as by Go's etcdctl", async () => {
