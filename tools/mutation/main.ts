@@ -18,7 +18,8 @@ const mutate = config.mutate
   .flatMap(matching)
   .flatMap((path) => sampleOf(path, readFileSync(path, 'utf8'), { seed, share }));
 mkdirSync('coverage', { recursive: true });
-writeFileSync(SAMPLE_CONFIG, JSON.stringify({ ...config, mutate }));
+// Stryker would rewrite the paths in tsconfig.json with an API that TypeScript 7 lacks. No path leaves the sandbox.
+writeFileSync(SAMPLE_CONFIG, JSON.stringify({ ...config, mutate, tsconfigFile: '' }));
 
 console.log(`The sample has ${mutate.length} declarations (SEED=${seed} MUTATION_SHARE=${share}).`);
 process.once('exit', enterEnvironment());
