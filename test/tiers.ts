@@ -57,14 +57,13 @@ export function workerOf(file: string): 'isolated' | 'timers' | 'shared' {
 export const GATE = [
   // The output of Go's tools.
   ...inFolder('parity', 'auth', 'connection', 'coverage', 'endpoint', 'kv', 'lease', 'maintenance', 'member'),
-  ...inFolder('parity', 'runbook', 'txn', 'unattended', 'user', 'utility', 'watch'),
+  ...inFolder('parity', 'runbook', 'txn', 'unattended', 'utility', 'watch'),
   ...inFolder('parity/v2', 'host', 'keys'),
 
   // The server keeps what it has acknowledged.
-  ...inFolder('slow/crash', 'crash', 'disk-faults', 'event-history'),
+  ...inFolder('slow/crash', 'crash', 'event-history'),
   ...inFolder('slow/storage', 'bbolt/freelist', 'bbolt/updater', 'wal/crash', 'wal/damage'),
   ...inFolder('slow/server', 'mvcc/model', 'raft/sim/sim'),
-  ...inFolder('slow/sim', 'life'),
   ...inFolder('integration/server/beside-etcd', 'data-dir-swap'),
 
   // The commands lose no data.
@@ -75,7 +74,6 @@ export const GATE = [
     'integration/operations',
     'backup/age',
     'backup/rotation',
-    'past/choices',
     'past/compacted-revision',
     'recovery/recovery',
     'releases/etcd-3.3',
@@ -186,7 +184,7 @@ export const FULL_ONLY = [
   ),
   ...inFolder('integration/operations/maintenance', 'alarm-resolve', 'defrag'),
   ...inFolder('integration/operations/members', 'blocked-change', 'replace'),
-  ...inFolder('integration/operations/past', 'mass-undo', 'restored-source', 'same-answers'),
+  ...inFolder('integration/operations/past', 'choices', 'mass-undo', 'restored-source', 'same-answers'),
   ...inFolder('integration/operations/proxies', 'readers'),
   ...inFolder('integration/operations/recovery', 'old-data'),
   ...inFolder('integration/operations/releases', 'dumps', 'v2-keys'),

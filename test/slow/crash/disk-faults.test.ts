@@ -11,7 +11,6 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { Deadline } from '../../../src/base/index.ts';
 import { kv } from '../../../src/protocol/wire/services/kv.ts';
 import { maintenance } from '../../../src/protocol/wire/services/maintenance.ts';
-import { byDepth } from '../../support/depth.ts';
 import { OwnCluster } from '../../support/servers/own-cluster.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 import type { Fault } from './faulty-files.ts';
@@ -144,9 +143,7 @@ async function untilAgreed(cluster: OwnCluster, watchers: Watchers): Promise<voi
   for (const channel of channels) channel.close();
 }
 
-const chosen = byDepth({ gate: cases.filter(({ what }) => what === 'torn' || what === 'fsync'), full: cases });
-
-describe.concurrent.each(chosen)('one member, when $name', ({ where, what, cause }) => {
+describe.concurrent.each(cases)('one member, when $name', ({ where, what, cause }) => {
   it(
     'a member exits with the cause when its disk fails, and has lost no acknowledged write once the disk is repaired',
     () =>
