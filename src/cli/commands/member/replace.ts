@@ -12,6 +12,7 @@ import {
   warning,
 } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
+import { hostOf } from '../../../base/etcd/member-urls.ts';
 import { wayBack } from '../../../ecosystem/distributions/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import {
@@ -26,6 +27,7 @@ import {
 import { OperationError } from '../../../base/operation-error.ts';
 import {
   chanceOfRemoval,
+  lacksVoter,
   planReplacement,
   type ReplaceEvent,
   replaceMember,
@@ -95,6 +97,12 @@ const dependencies = (context: Context) => ({
  */
 const hasStarted = ({ name }: Member): boolean => name !== '';
 
+const canBeName = (text: string): boolean => !/:|^[\d.]+$/.test(text);
+
+/** Once a member that was named after its host has been removed, that name finds any other member of the host. */
+const canBeNeighbour = ({ name, peerURLs, clientURLs }: Member, text: string): boolean =>
+  name !== text && canBeName(text) && [...peerURLs, ...clientURLs].map(hostOf).includes(text.toLowerCase());
+
 async function plan(context: Context, options: Options) {
   const { text } = options;
   const deps = dependencies(context);
@@ -106,10 +114,16 @@ async function plan(context: Context, options: Options) {
   const old = view.states.find(({ member }) => !(found instanceof CliError) && member.ID === found.id);
   const isId = !(found instanceof CliError) && found.id >= MIN_PASTED_ID;
   // A removed member's name is known only if the user has typed it.
-  const isName = old === undefined && !isId && !/:|^[\d.]+$/.test(text);
+  const isName = old === undefined && !isId && canBeName(text);
   const failure = found instanceof CliError ? found : undefined;
   const peerURLs = options.peerURLs ?? keptUrls(old, options, failure);
   const wanted = { ...options, peerURLs, name: options.name || (isName ? text : '') };
+  if (old !== undefined && followsLeader(old) && canBeNeighbour(old.member, text) && lacksVoter(view, wanted)) {
+    throw commandError(`${text} is the host of ${memberName(old.member)}, but can also be a removed member's name`, [
+      hint`to replace ${memberName(old.member)}, give its name or ID`,
+      ...stepsAfterRemoval(undefined),
+    ]);
+  }
   if (old === undefined) {
     const isAbsent = text !== '' && !view.members.some(({ name }) => name === text);
     const chance = isAbsent ? chanceOfRemoval(view, wanted) : 'none';

@@ -194,6 +194,31 @@ describe('member replace of a member that is named after its host', () => {
     const { code, out } = await runPlain(['m3', '--peer-urls=http://m3:2380', '--name=m3', '--dry-run'], stubs);
     expect({ code, out }).toEqual({ code: 0, out: expect.stringMatching(/^1\/2 keep the learner m3,/) });
   });
+
+  describe('beside a running member on that host', () => {
+    const neighbour = { ...members[1]!, peerURLs: ['http://h:12380'] };
+    const elsewhere = { ...learner, peerURLs: ['http://new:2380'] };
+    const replaceIn = (listed, old = 'h') =>
+      runPlain([old, '--peer-urls=http://new:2380', '--name=m5', '--dry-run'], {
+        memberList: () => ({ members: listed }),
+      });
+
+    it.each([
+      ['before', [members[0]!, neighbour]],
+      ['after', [members[0]!, neighbour, elsewhere]],
+    ])('member replace spares that member if a run was interrupted %s the addition', async (_, listed) => {
+      const { code, out, err } = await replaceIn(listed);
+      expect({ code, out }).toEqual({ code: 1, out: '' });
+      expect(err).toContain("h is the host of m2, but can also be a removed member's name");
+    });
+
+    it('member replace finds that member by its name although a voter is missing', async () => {
+      expect(await replaceIn([members[0]!, neighbour], 'm2')).toMatchObject({
+        code: 0,
+        out: expect.stringContaining('remove m2'),
+      });
+    });
+  });
 });
 
 describe('on kubeadm', () => {
