@@ -24,7 +24,7 @@ type MemberTest = (member: Member) => boolean;
 /**
  * Finds the member that a user names by its ID, its name, a peer URL, a client address or a host, in this order.
  * @param parseId parses a hexadecimal ID, and throws a CliError if the text is not an ID
- * @param hasHost whether the only member of a host may be found by that host
+ * @param hasHost whether a member may be found by its host alone
  * @throws {CliError} exit code 1 if several members match; the error of `parseId` if no member matches
  */
 export async function findMember(
@@ -75,19 +75,20 @@ const describe = ({ ID, name, peerURLs }: Member): string =>
 
 function fits(members: readonly Member[], text: string, id: unknown, hasHost: MemberTest): readonly Member[] {
   const address = addressOf(text);
-  const host = text.replace(/^\[(.*)\]$/, '$1').toLowerCase();
   const isAddress = (url: string): boolean => hostOf(url) === address?.host && addressOf(url)?.port === address.port;
   const tests: MemberTest[] = [
     ({ ID }) => ID === id,
     ({ name }) => name !== '' && name === text,
     ({ peerURLs }) => peerURLs.includes(text.replace(/\/$/, '')),
     ({ clientURLs }) => clientURLs.some(isAddress),
+    (member) => hasHost(member) && isOnHost(member, text),
   ];
-  const named = tests.map((test) => members.filter(test)).find((found) => found.length > 0);
-  if (named !== undefined || host === '') return named ?? [];
-  const onHost = members.filter(({ peerURLs, clientURLs }) => [...peerURLs, ...clientURLs].map(hostOf).includes(host));
-  // A host with several members stays ambiguous. Otherwise it would name a neighbour of the member that is meant.
-  return onHost.length > 1 ? onHost : onHost.filter(hasHost);
+  return tests.map((test) => members.filter(test)).find((found) => found.length > 0) ?? [];
+}
+
+export function isOnHost({ peerURLs, clientURLs }: Member, text: string): boolean {
+  const host = text.replace(/^\[(.*)\]$/, '$1').toLowerCase();
+  return host !== '' && [...peerURLs, ...clientURLs].map(hostOf).includes(host);
 }
 
 /** @param isNeeded true if the user gave no member ID, so that the command cannot continue without the member list */

@@ -12,7 +12,6 @@ import {
   warning,
 } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
-import { hostOf } from '../../../base/etcd/member-urls.ts';
 import { wayBack } from '../../../ecosystem/distributions/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import {
@@ -53,7 +52,7 @@ import {
 } from '../../printers/member-text.ts';
 import { type StatusLine, statusLine } from '../../io/status-line.ts';
 import { memberIdArgument, only } from '../../command-parts/arguments.ts';
-import { findMember } from '../../command-parts/find-member.ts';
+import { findMember, isOnHost } from '../../command-parts/find-member.ts';
 import { peerUrls } from './peer-urls.ts';
 import { findSetup, type SettingKind, startSettingsAs } from './start-settings.ts';
 import type { ReplaceJson } from '../../printers/documents/maintenance.ts';
@@ -97,11 +96,9 @@ const dependencies = (context: Context) => ({
  */
 const hasStarted = ({ name }: Member): boolean => name !== '';
 
-const canBeName = (text: string): boolean => !/:|^[\d.]+$/.test(text);
-
-/** Once a member that was named after its host has been removed, that name finds any other member of the host. */
-const canBeNeighbour = ({ name, peerURLs, clientURLs }: Member, text: string): boolean =>
-  name !== text && canBeName(text) && [...peerURLs, ...clientURLs].map(hostOf).includes(text.toLowerCase());
+/** Once a member has been removed, its host finds another member there. Its name does too, if it was named after the host. */
+const canBeNeighbour = (member: Member, text: string): boolean =>
+  !member.isLearner && member.name !== text && isOnHost(member, text);
 
 async function plan(context: Context, options: Options) {
   const { text } = options;
@@ -114,18 +111,19 @@ async function plan(context: Context, options: Options) {
   const old = view.states.find(({ member }) => !(found instanceof CliError) && member.ID === found.id);
   const isId = !(found instanceof CliError) && found.id >= MIN_PASTED_ID;
   // A removed member's name is known only if the user has typed it.
-  const isName = old === undefined && !isId && canBeName(text);
+  const isName = old === undefined && !isId && !/:|^[\d.]+$/.test(text);
   const failure = found instanceof CliError ? found : undefined;
   const peerURLs = options.peerURLs ?? keptUrls(old, options, failure);
   const wanted = { ...options, peerURLs, name: options.name || (isName ? text : '') };
-  if (old !== undefined && followsLeader(old) && canBeNeighbour(old.member, text) && lacksVoter(view, wanted)) {
-    throw commandError(`${text} is the host of ${memberName(old.member)}, but can also be a removed member's name`, [
+  if (old !== undefined && canBeNeighbour(old.member, text) && lacksVoter(view, wanted)) {
+    throw commandError(`${text} is the host of ${memberName(old.member)}, but may mean a member that was removed`, [
       hint`to replace ${memberName(old.member)}, give its name or ID`,
       ...stepsAfterRemoval(undefined),
     ]);
   }
   if (old === undefined) {
-    const isAbsent = text !== '' && !view.members.some(({ name }) => name === text);
+    const isMeant = (member: Member): boolean => hasStarted(member) && (member.name === text || isOnHost(member, text));
+    const isAbsent = text !== '' && !view.members.some(isMeant);
     const chance = isAbsent ? chanceOfRemoval(view, wanted) : 'none';
     // A name may be mistyped, and that must not change the cluster. An ID is pasted, as from the hint to continue.
     if (chance !== 'likely' && !(chance === 'possible' && isId && wanted.name !== '')) {

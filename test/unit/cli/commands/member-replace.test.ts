@@ -22,6 +22,8 @@ const startedAs = (...cmdline: string[]) =>
 beforeEach(() => void startedAs('etcd'));
 afterEach(() => void vi.restoreAllMocks());
 
+const answeringId = (endpoint = '') => (endpoint.includes('m2') ? 0xb2n : endpoint.includes('//h:') ? 0xd4n : 0xa1n);
+
 /** Three members of which m3 is down. */
 const run = (words: readonly string[], stubs: Stubs['cluster'] = {}, tty = false, old = 'm3') =>
   runPlain([old, '--peer-urls=http://new:2380', ...words], stubs, tty);
@@ -41,7 +43,7 @@ const runPlain = (words: readonly string[], stubs: Stubs['cluster'] = {}, tty = 
         alarm: () => ({}),
         status: endpoints[0]?.includes('m3')
           ? () => refused
-          : () => ({ leader: 0xa1n, header: { member_id: endpoints[0]?.includes('m2') ? 0xb2n : 0xa1n } }),
+          : () => ({ leader: 0xa1n, header: { member_id: answeringId(endpoints[0]) } }),
       },
     });
   return runCli(['member', 'replace', ...words], open, { tty });
@@ -187,37 +189,46 @@ describe('member replace of a member that is named after its host', () => {
       expect({ code, out }).toEqual({ code: 0, out: expect.stringMatching(/^1\/2 keep the learner m3,/) });
     },
   );
+});
 
-  it('member replace does not take another member of that host for the old member', async () => {
-    const neighbour = { ...members[1]!, peerURLs: ['http://m3:12380'] };
-    const stubs = { memberList: () => ({ members: [members[0]!, neighbour, unstarted] }) };
-    const { code, out } = await runPlain(['m3', '--peer-urls=http://m3:2380', '--name=m3', '--dry-run'], stubs);
-    expect({ code, out }).toEqual({ code: 0, out: expect.stringMatching(/^1\/2 keep the learner m3,/) });
+describe('member replace of a member that is given by its host', () => {
+  const [m1, m2, m3] = members;
+  const onHost = (neighbour, host = 'h') => ({ ...neighbour, peerURLs: [`http://${host}:12380`] });
+  const added = { ...learner, peerURLs: ['http://h:2380'] };
+  const started = { ...added, name: 'm9', clientURLs: ['http://h:2379'] };
+  const replaceIn = (listed, old = 'h') =>
+    runPlain([old, '--peer-urls=http://h:2380', '--name=m9', '--dry-run'], { memberList: () => ({ members: listed }) });
+
+  it.each([
+    ['runs', [m1, onHost(m2)], 'h'],
+    ['runs beside the new member', [m1, onHost(m2), added], 'h'],
+    ['is down', [m1, onHost(m3)], 'h'],
+    ['is known by an IP address', [m1, onHost(m2, '127.0.0.9')], '127.0.0.9'],
+  ])('after a removal, member replace spares another member of that host that %s', async (_, listed, host) => {
+    const { code, out, err } = await replaceIn(listed, host);
+    expect({ code, out }).toEqual({ code: 1, out: '' });
+    expect(err).toMatch(/is the host of m\d, but may mean a member that was removed/);
   });
 
-  describe('beside a running member on that host', () => {
-    const neighbour = { ...members[1]!, peerURLs: ['http://h:12380'] };
-    const elsewhere = { ...learner, peerURLs: ['http://new:2380'] };
-    const replaceIn = (listed, old = 'h') =>
-      runPlain([old, '--peer-urls=http://new:2380', '--name=m5', '--dry-run'], {
-        memberList: () => ({ members: listed }),
-      });
+  it('member replace takes the name of a member although a voter is missing', async () => {
+    const { code, out } = await replaceIn([m1, onHost(m2)], 'm2');
+    expect({ code, out }).toEqual({ code: 0, out: expect.stringContaining('remove m2') });
+  });
 
-    it.each([
-      ['before', [members[0]!, neighbour]],
-      ['after', [members[0]!, neighbour, elsewhere]],
-    ])('member replace spares that member if a run was interrupted %s the addition', async (_, listed) => {
-      const { code, out, err } = await replaceIn(listed);
-      expect({ code, out }).toEqual({ code: 1, out: '' });
-      expect(err).toContain("h is the host of m2, but can also be a removed member's name");
-    });
+  it('member replace takes the host of one of three voters', async () => {
+    const { code, out } = await replaceIn([m1, m2, onHost(m3)]);
+    expect({ code, out }).toEqual({ code: 0, out: expect.stringMatching(/^1\/3 remove m3/) });
+  });
 
-    it('member replace finds that member by its name although a voter is missing', async () => {
-      expect(await replaceIn([members[0]!, neighbour], 'm2')).toMatchObject({
-        code: 0,
-        out: expect.stringContaining('remove m2'),
-      });
-    });
+  it('member replace continues with a learner that has started on that host', async () => {
+    const { code, out } = await replaceIn([m1, m2, started]);
+    expect({ code, out }).toEqual({ code: 0, out: expect.stringMatching(/^1\/2 keep the learner m9,/) });
+  });
+
+  it('member replace does not assume a removal if the host has both the old and the new member', async () => {
+    const { code, out, err } = await replaceIn([m1, onHost(m2), started]);
+    expect({ code, out }).toEqual({ code: 1, out: '' });
+    expect(err).toContain('2 members match h');
   });
 });
 
