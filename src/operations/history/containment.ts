@@ -47,8 +47,8 @@ type Read = (request: Partial<RangeRequest> & { key: Uint8Array }) => Promise<re
 
 /**
  * @param endpoints the client URLs of the cluster's members
- * @throws ClientError if no endpoint serves a linearizable read, or the user may not read the keys; Error if the
- * members contradict each other
+ * @throws ClientError if no endpoint serves a linearizable read, or the answer depends on keys that the user may not
+ * read; Error if the members contradict each other
  */
 export async function measureContainment(
   access: ClusterAccess,
@@ -60,15 +60,16 @@ export async function measureContainment(
   const { raftIndex: index, raftTerm: term, dbSize } = source.status;
   if (position === undefined) return { ...source, answer: index < commit ? 'lacks' : 'not-contradicted' };
   const read: Read = async (request) => (await client.kv.range(request, access.freshBounds())).kvs;
-  const writes = await compareWrites(
-    read,
-    history,
-    revision < position.revision ? revision : position.revision,
-    dbSize,
-  );
   // A compaction that the cluster lacks has removed no key, and etcd does not tell its compacted revision.
   const counters = { revision, index, term, compacted: position.compacted, precision: 'exact' } as const;
-  if (writes !== 'differ' && index >= commit && canCountersFollow(position, counters)) {
+  const doCountersFit = index >= commit && canCountersFollow(position, counters);
+  const sharedRevision = revision < position.revision ? revision : position.revision;
+  const writes = await compareWrites(read, history, sharedRevision, dbSize).catch((error: unknown) => {
+    // If the counters already prove the answer, a failed read of keys must not hide it.
+    if (doCountersFit || !(error instanceof ClientError)) throw error;
+    return 'hidden' as const;
+  });
+  if (writes !== 'differ' && doCountersFit) {
     if (writes === 'all-gone') return { ...source, answer: 'lacks', hasKeysGone: true };
     const answer = writes === 'shared' && isWhole && !hasOtherData ? 'contains' : 'not-contradicted';
     return { ...source, answer, hasKeysGone: writes === 'gone' };

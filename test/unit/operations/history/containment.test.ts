@@ -98,6 +98,21 @@ it('a cluster that has none of the keys lacks the history, also if the user may 
   expect(await measureContainment(access, ['127.0.0.1:1'], history)).toMatchObject({ answer: 'lacks' });
 });
 
+it('a cluster with a lower index lacks the history, also if the user may not read its keys', async () => {
+  const store = new FakeStore().write(...SHARED);
+  const { kv } = await store.access().client();
+  const measureAt = async (raftIndex: bigint) => {
+    const access = store.access({
+      kv: { range: (request) => (request.count_only ? kv.range(request) : new ClientError('rpc', 'denied')) },
+      maintenance: { status: { version: '3.3.15', raftIndex, raftTerm: 2n } },
+    });
+    using history = await openStoredHistory(dependenciesOf(memberLog().files()), dataDirPaths('/data'));
+    return await measureContainment(access, ['127.0.0.1:1'], history);
+  };
+  expect(await measureAt(1n)).toMatchObject({ answer: 'lacks', ahead: undefined });
+  await expect(measureAt(100n)).rejects.toThrow('denied');
+});
+
 it('an entry that was never committed does not count', async () => {
   expect(await measure({ writes: [...SHARED, '/k/e=1'] }, memberLog().add(put('/k/d', '1')).files())).toBe('contains');
 });
