@@ -246,6 +246,8 @@ async function findHistory(
     const found = await histories.find(snapshot);
     const left = new Set(list().map(({ path }) => path));
     if (backups.every(({ path }) => left.has(path))) return { histories, ...found };
+    // The next pass hashes the files again, so it must not trust what this pass has unpacked.
+    copies.clear();
   }
 }
 

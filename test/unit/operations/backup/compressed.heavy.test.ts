@@ -184,6 +184,35 @@ describe('the hidden file of comparisons', () => {
   });
 });
 
+it('the hidden file does not vouch for a backup that was damaged before a comparison was repeated', async () => {
+  const large = `large=${createHash('shake256', { outputLength: 10_000 }).digest('hex')}`;
+  const save = (count: number, last?: number) => bench.save(`${large} ${writes(count)}`, last);
+  const oldest = await save(1);
+  await save(2);
+  const { path } = await save(3);
+  await save(4);
+  const hidden = bench.files.bytes(HIDDEN);
+  const damaged = flipped(bench.files.bytes(path), 60);
+  bench.files.remove(HIDDEN);
+  let copies = 0;
+  // A concurrent run removes the oldest backup, and writes the hidden file.
+  bench.machine.disk.fault = (operation, opened) => {
+    if (operation === 'open' && opened.startsWith('/tmp/') && ++copies === 2) bench.files.remove(oldest.path);
+    return undefined;
+  };
+  bench.files.fault = (operation) => {
+    if (operation !== 'list' || copies < 2) return undefined;
+    bench.files.put(path, damaged);
+    bench.files.put(HIDDEN, hidden);
+    bench.files.fault = () => undefined;
+    return undefined;
+  };
+  await save(5, 3);
+  expect((await save(6, 3)).warnings).toContainEqual(
+    expect.objectContaining({ text: expect.stringContaining(`${path} is damaged`) }),
+  );
+});
+
 it('the hidden file does not vouch for a backup that was damaged during the run that compared it', async () => {
   // The damage has to lie before the file's last 4096 bytes, by which a backup is known.
   const large = `large=${createHash('shake256', { outputLength: 10_000 }).digest('hex')}`;
