@@ -58,17 +58,19 @@ const flags = {
 
 /** Returns the flags that a command line lacks to demand a certificate of every client. */
 function flagsForCertificates({ tls, certificates, clientCertAuth = true }: SandboxOptions): string[] {
-  if (certificates) return certificates.client ? [] : ['--tls-client-cert=FILE', '--tls-client-key=FILE'];
   if (!tls) return ['--tls'];
-  return clientCertAuth ? [] : ['--client-cert-auth=true'];
+  const files = certificates && !certificates.client ? ['--tls-client-cert=FILE', '--tls-client-key=FILE'] : [];
+  return clientCertAuth ? files : [...files, '--client-cert-auth=true'];
 }
 
 /** Kept data has its authentication until `--auth=false` ends it, so certificates alone would not replace the login. */
 function defaultAuthNote(options: SandboxOptions): Message {
   const endsLogin = options.dataDir === undefined ? [] : ['--auth=false'];
-  const forCertificates = [...flagsForCertificates(options), ...endsLogin].join(' ');
+  const lacking = flagsForCertificates(options);
+  const forCertificates = [...lacking, ...endsLogin].join(' ');
+  const forEveryone = lacking.length > 0 ? '. To let every account of this host read the keys, give --auth=false' : '';
   return explained('sandbox: the keys are from a real cluster, so clients need the login in ETCDCTL_USER', [
-    hint`for client certificates instead of a login, give ${forCertificates}. To let every account of this host read the keys, give --auth=false`,
+    hint`for client certificates instead of a login, give ${forCertificates}${forEveryone}`,
   ]);
 }
 
@@ -231,7 +233,7 @@ function tlsOf(
   // The paths are made absolute, because the command may change its working directory.
   const client = tlsClientCert && { client: { cert: resolvePath(tlsClientCert), key: resolvePath(tlsClientKey) } };
   const own = { ca: resolvePath(tlsCa), cert: resolvePath(tlsCert), key: resolvePath(tlsKey) };
-  return { tls: true, certificates: { ...own, ...client } };
+  return { tls: true, certificates: { ...own, ...client }, ...(!clientCertAuth && { clientCertAuth }) };
 }
 
 /** @param start tests pass a fake cluster */

@@ -77,6 +77,10 @@ it.each([
   ['--data-dir=kept --tls', '--auth=false'],
   ['--data-dir=kept --tls --client-cert-auth=false', '--client-cert-auth=true --auth=false'],
   ['--tls-ca=a --tls-cert=b --tls-key=c', '--tls-client-cert=FILE --tls-client-key=FILE'],
+  [
+    '--tls-ca=a --tls-cert=b --tls-key=c --client-cert-auth=false',
+    '--tls-client-cert=FILE --tls-client-key=FILE --client-cert-auth=true',
+  ],
 ])('sandbox %s names all flags with which certificates replace the login', async (given, advised) => {
   const start: StartSandbox = async () => ({
     endpoints: [],
@@ -86,7 +90,8 @@ it.each([
     stop: async () => undefined,
   });
   const { io } = await runSandbox([...given.split(' ').filter(Boolean), '--', 'true'], { start });
-  expect(io.err()).toContain(`instead of a login, give ${advised}. `);
+  // If certificates are demanded already, --auth=false does not open the keys to every account.
+  expect(io.err()).toContain(`instead of a login, give ${advised}${advised === '--auth=false' ? '\n' : '. To let'}`);
 });
 
 it('sandbox --data takes the newest backup of a folder', async () => {
