@@ -161,10 +161,14 @@ describeIncidents('a warning', [
     notOn: { '3.3': 'etcd 3.3 has no metric of the connections to it' },
     build: async (scene) => {
       const hosts = await secured(scene, 3);
+      const letFirstLead = () =>
+        eventually(async () =>
+          scene.go(endpointsOf(...hosts), 'move-leader', await memberId(scene.host(1), scene.host(1))),
+        );
+      // A member that refuses the leader's certificate never starts to serve.
+      await letFirstLead();
       await restartInTurn(hosts.slice(1), () => ({ 'peer-cert-allowed-cn': 'm1' }));
-      await eventually(async () =>
-        scene.go(endpointsOf(...hosts), 'move-leader', await memberId(scene.host(1), scene.host(1))),
-      );
+      await letFirstLead();
       for (const host of hosts)
         await eventually(async () =>
           expect(Date.now() / 1000 - (await metricOf(host, 'process_start_time_seconds'))).toBeGreaterThan(7),
