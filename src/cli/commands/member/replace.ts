@@ -115,8 +115,9 @@ async function plan(context: Context, options: Options) {
   const failure = found instanceof CliError ? found : undefined;
   const peerURLs = options.peerURLs ?? keptUrls(old, options, failure);
   const wanted = { ...options, peerURLs, name: options.name || (isName ? text : '') };
-  if (old !== undefined && canBeNeighbour(old.member, text) && lacksVoter(view, wanted)) {
-    throw commandError(`${text} is the host of ${memberName(old.member)}, but may mean a member that was removed`, [
+  const isHostShared = view.members.filter((member) => isOnHost(member, text)).length > 1;
+  if (old !== undefined && canBeNeighbour(old.member, text) && (lacksVoter(view, wanted) || isHostShared)) {
+    throw commandError(`${text} is the host of ${memberName(old.member)}, but may mean a removed or a new member`, [
       hint`to replace ${memberName(old.member)}, give its name or ID`,
       ...stepsAfterRemoval(undefined),
     ]);

@@ -193,21 +193,22 @@ describe('member replace of a member that is named after its host', () => {
 
 describe('member replace of a member that is given by its host', () => {
   const [m1, m2, m3] = members;
-  const onHost = (neighbour, host = 'h') => ({ ...neighbour, peerURLs: [`http://${host}:12380`] });
+  const onHost = (neighbour: object | undefined, host = 'h') => ({ ...neighbour, peerURLs: [`http://${host}:12380`] });
   const added = { ...learner, peerURLs: ['http://h:2380'] };
   const started = { ...added, name: 'm9', clientURLs: ['http://h:2379'] };
-  const replaceIn = (listed, old = 'h') =>
+  const replaceIn = (listed: object[], old = 'h') =>
     runPlain([old, '--peer-urls=http://h:2380', '--name=m9', '--dry-run'], { memberList: () => ({ members: listed }) });
 
   it.each([
     ['runs', [m1, onHost(m2)], 'h'],
     ['runs beside the new member', [m1, onHost(m2), added], 'h'],
     ['is down', [m1, onHost(m3)], 'h'],
+    ['is one of three voters, beside a learner that has not started', [m1, onHost(m2), m3, added], 'h'],
     ['is known by an IP address', [m1, onHost(m2, '127.0.0.9')], '127.0.0.9'],
   ])('after a removal, member replace spares another member of that host that %s', async (_, listed, host) => {
     const { code, out, err } = await replaceIn(listed, host);
     expect({ code, out }).toEqual({ code: 1, out: '' });
-    expect(err).toMatch(/is the host of m\d, but may mean a member that was removed/);
+    expect(err).toMatch(/is the host of m\d, but may mean a removed or a new member/);
   });
 
   it('member replace takes the name of a member although a voter is missing', async () => {
