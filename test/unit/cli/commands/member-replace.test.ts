@@ -192,8 +192,8 @@ describe('member replace of a member that is named after its host', () => {
 });
 
 describe('member replace of a member that is given by its host', () => {
-  const [m1, m2, m3] = members;
-  const onHost = (neighbour: object | undefined, host = 'h') => ({ ...neighbour, peerURLs: [`http://${host}:12380`] });
+  const [m1, m2, m3] = [members[0]!, members[1]!, members[2]!];
+  const onHost = (neighbour: object, host = 'h') => ({ ...neighbour, peerURLs: [`http://${host}:12380`] });
   const added = { ...learner, peerURLs: ['http://h:2380'] };
   const started = { ...added, name: 'm9', clientURLs: ['http://h:2379'] };
   const replaceIn = (listed: object[], old = 'h') =>
