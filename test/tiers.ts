@@ -264,7 +264,7 @@ export function serversOf(file: string): number {
   // A real node with Kubernetes keeps two cores busy.
   if (isListed([...ALONE, 'test/real-node/'], file)) return Infinity;
   // An incident restarts members and runs `doctor` many times. With ten at once, healthy members miss its timeouts.
-  if (file.startsWith('test/integration/operations/doctor/incidents/')) return 7;
+  if (isListed(['test/integration/operations/doctor/incidents/', 'test/slow/doctor/'], file)) return 7;
   // A parity case has one cluster for Go's tool, and another cluster for ours.
   return file.startsWith('test/parity/') ? 6 : 3;
 }
