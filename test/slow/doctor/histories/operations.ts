@@ -54,7 +54,13 @@ async function unlist(site: Site, machine: Machine): Promise<Machine | undefined
 }
 
 const OPERATIONS = {
-  stop: async (_, machines) => void (await Promise.all(machines.map(({ host }) => host.process.stop()))),
+  async stop(site, machines) {
+    for (const [at, { host }] of machines.entries()) {
+      // A leader hands over when it stops. doctor cannot see an election without a later write (docs/reference/node.md).
+      if (at > 0) await site.write();
+      await host.process.stop();
+    }
+  },
   kill: onFiles(() => undefined),
   wipe: onFiles(({ memberDir }) => remove(memberDir)),
   'put an older copy back': onFiles((machine, site) => {
