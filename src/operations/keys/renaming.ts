@@ -100,8 +100,12 @@ export class Renaming {
         : `${toLabel} does not end with "/"`;
     const examples = Array.from(this.#groups.values(), ({ example }) => this.#describe(example));
     const doubt = { lines: [`${cause}, so ${examples.join(', and ')}`], isSerious: isGlued || doublesSlash };
-    if (!doublesSlash || from.length > 0) return doubt;
-    return { ...doubt, fix: `the keys begin with a slash, so leave it out at the end of ${toLabel}` };
+    if (!doubt.isSerious || from.length > 0 || slash === undefined) return doubt;
+    const fix =
+      name === undefined
+        ? `the keys begin with a slash, so leave it out at the end of ${toLabel}`
+        : `only some keys begin with a slash, so end ${toLabel} with another separator, such as ":"`;
+    return { ...doubt, fix };
   }
 
   #describe(key: Uint8Array, show: (key: Uint8Array) => string = quote): string {

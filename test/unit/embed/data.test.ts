@@ -103,6 +103,15 @@ describe('a cluster begins with the keys', () => {
     await expect(begun({ a: '1' }, { toPrefix: 'test1/' })).resolves.toEqual({ 'test1/a': '1' });
   });
 
+  it.each(['/x', '/x/'])(
+    'startCluster advises a prefix that works if only some keys begin with a slash: %s',
+    async (toPrefix) => {
+      const data = { '/a': '1', b: '2' };
+      await expect(begun(data, { toPrefix })).rejects.toThrow('end the new prefix with another separator, such as ":"');
+      await expect(begun(data, { toPrefix: '/x:' })).resolves.toEqual({ '/x:/a': '1', '/x:b': '2' });
+    },
+  );
+
   it("startCluster's flatten option refuses two leaves with the same key, and a snapshot", async () => {
     const data = { a: { b: 1 }, 'a/b': 2 };
     await expect(begun(data, { flatten: true })).rejects.toThrow('has "/a/b" twice');
