@@ -1,7 +1,7 @@
 /** Keys and encrypted files for tests, without the program `age`. */
 import { Decrypter, Encrypter, generateIdentity, identityToRecipient } from 'age-encryption';
 
-/** Returns the text of a file of `age-keygen`, and its secret key. */
+/** Returns the text of a key file, and its secret key. The key is post-quantum; the tests beside Debian's `age` have X25519 keys. */
 export async function newKey(): Promise<{ text: string; secret: string }> {
   const secret = await generateIdentity();
   return {
