@@ -18,7 +18,8 @@ const VOLUME = '/var/lib/docker/volumes/data/_data';
 async function doctor(node: RealNode, launcher = '', flags = '--local') {
   const { code, out } = await node.run(`${launcher} etcdctl ${flags} --skip=disk,load,network doctor --write-out=json`);
   const checks: readonly Finding[] = JSON.parse(out).checks;
-  const findings = checks.filter(({ level }) => level === 'fail' || level === 'warn');
+  // Whether Debian's release of etcd has known faults is not up to these tests.
+  const findings = checks.filter((each) => ['fail', 'warn'].includes(each.level) && each.code !== 'release-data-fault');
   return { code, checks, findings, named: (wanted: string) => findings.find((each) => each.code === wanted) };
 }
 
