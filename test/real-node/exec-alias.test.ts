@@ -40,6 +40,13 @@ describeOnNode('the kubectl exec -it alias', { kind: 'kubeadm', etcd: findReleas
   const bigKeys = async (flags = '') =>
     (await node.run(`${GO.kubeadm} get /big/ --prefix --keys-only ${flags}`)).out.match(/\/big\//g)?.length ?? 0;
 
+  async function makeRoom(): Promise<void> {
+    // etcd refuses to compact at a revision that it has already compacted.
+    await go('put /filler ""');
+    await go(`compaction --physical ${await revision()}`);
+    await go('defrag');
+  }
+
   /** Types a line on a terminal. The pod `tools` has our etcdctl, and etcd's pod has Go's etcdctl. */
   async function type(line: string, pod = 'tools', options = '-it') {
     const alias = `alias etcdctl=${shellQuote(`kubectl exec ${options} -n kube-system ${pod} -- etcdctl ${FLAGS}`)}`;
@@ -77,6 +84,8 @@ describeOnNode('the kubectl exec -it alias', { kind: 'kubeadm', etcd: findReleas
     await go(`get /filler --keys-only --rev=${first + 1}`);
     for (const command of commands) expect(await type(command), command).toMatchObject({ code: 0 });
     expect(await go('alarm list')).toBe('');
+    // alarm resolve keeps the history if a defragmentation frees enough space.
+    await makeRoom();
   });
 
   it('the commands for a deletion in a full database bring the keys back, and so does the undo of the undo', async () => {
@@ -95,8 +104,7 @@ describeOnNode('the kubectl exec -it alias', { kind: 'kubeadm', etcd: findReleas
     expect([done.code, await bigKeys()], done.text).toEqual([0, 26]);
     const undo = commandsIn(done.text).find((each) => each.includes('--undo-rev'));
     expect([(await type(`${undo} --yes`)).code, await bigKeys()]).toEqual([0, 0]);
-    await go(`compaction --physical ${await revision()}`);
-    await go('defrag');
+    await makeRoom();
   });
 
   it('the commands for a deleted namespace restore it, or fail without creating it, and work without -t', async () => {
