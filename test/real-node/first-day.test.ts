@@ -4,6 +4,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { fixOn } from '../integration/operations/doctor/incidents/read-screen.ts';
 import { printedCommands } from '../support/printed-commands.ts';
 import { describeOnNode, GO_ETCDCTL, RealNode } from '../support/real-node/index.ts';
+import { OPERATORS, paste, recoverySteps } from './paste.ts';
 
 const go = GO_ETCDCTL.systemd;
 const addressOf = (at: number): string => `192.0.2.${11 + at}`;
@@ -51,14 +52,17 @@ describeOnNode("three hosts with Debian's package", { kind: 'systemd' }, (first)
 
     const doctor = 'etcdctl doctor --local --skip=disk,load,network --command-timeout=30s';
     const screen = await first.run(`stty cols 80 rows 24; TERM=xterm NO_COLOR=1 ${doctor}`, { terminal: true });
-    const fix = fixOn(screen.out.replaceAll('\r', '')).replaceAll(/FILE\b/g, 'chosen.db');
-    expect(fix).toContain('Save each side on its own host');
-    for (const [at, node] of nodes.entries())
-      await node.must(commandIn(fix, 'snapshot save').replace('URL', `http://${addressOf(at)}:2379`));
-    const snapshot = Buffer.from(await nodes[1]!.must('base64 chosen.db'), 'base64');
-    for (const node of nodes) await node.write('chosen.db', snapshot);
-    for (const node of nodes) await node.must('systemctl stop etcd');
-    const rest = await first.must(commandIn(fix, 'snapshot restore'));
+    const fix = fixOn(screen.out.replaceAll('\r', '')).replaceAll(/FILE\b/g, 'side.db');
+    expect(fix).toMatch(/Save each side on its own host.*choose the side to keep: etcdctl help recovery/);
+    for (const node of nodes) await node.must(commandIn(fix, 'snapshot save'));
+    const snapshot = Buffer.from(await nodes[1]!.must('base64 side.db'), 'base64');
+    for (const node of nodes) await node.write('now.db', snapshot);
+
+    const { stop, restore } = await recoverySteps(first, OPERATORS.root);
+    for (const node of nodes) await paste(node, stop, {});
+    // The file lists only its own member, at localhost. The help says to correct that with --peer.
+    const peers = nodes.map((_, at) => `--peer m${at}=http://${addressOf(at)}:2380`);
+    const rest = await first.must([restore, ...peers].join(' '));
     for (const [at, node] of others.entries()) await node.must(commandIn(rest, `--as m${at + 1}`));
     for (const node of nodes) await node.must(/systemctl start [\w .-]+/.exec(rest)![0]);
 
