@@ -58,7 +58,7 @@ it('an encrypted backup that does not read back is not kept, and replaces no bac
   bench.files.fault = (operation, path) => {
     if (operation !== 'open' || !path.endsWith('.part') || !bench.files.stat(path)?.size) return undefined;
     bench.files.fault = () => undefined;
-    bench.files.put(path, flipped(bench.files.bytes(path), 300));
+    bench.files.put(path, flipped(bench.files.bytes(path)));
     return undefined;
   };
   await expect(save('a=1 a=2', 'old')).rejects.toMatchObject({ reason: 'corrupt' });

@@ -138,7 +138,6 @@ async function keysIn(path: string): Promise<readonly string[]> {
   for (const key of keys) {
     const other = OTHER_KEYS.find(([start]) => start.test(key))?.[1];
     if (other !== undefined) throw refusal(other);
-    // The package's own error may quote the key.
     if (!(await identityToRecipient(key).catch(() => undefined)))
       throw refusal(`has no valid key in line ${lines.indexOf(key) + 1}`);
   }
