@@ -1,5 +1,5 @@
 /** Tells a bug of ours from a failure that was foreseen. */
-import { codeOf, isError, workError } from './text-error.ts';
+import { codeOf, isError, workError } from './text/text-error.ts';
 
 /** Node.js gives these codes to an argument that only a programmer can have got wrong. Its other codes blame the input. */
 const MISUSE = new Set<unknown>([undefined, 'ERR_INVALID_ARG_TYPE', 'ERR_OUT_OF_RANGE', 'ERR_BUFFER_OUT_OF_BOUNDS']);

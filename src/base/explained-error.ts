@@ -1,5 +1,5 @@
 import { asMessage, type Detail, type Message } from './advice/message.ts';
-import { isError, workError } from './text-error.ts';
+import { isError, workError } from './text/text-error.ts';
 
 export interface ExplainedOptions {
   readonly details?: readonly Detail[] | undefined;

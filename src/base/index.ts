@@ -18,8 +18,8 @@ export {
   prefixEnd,
 } from './bytes.ts';
 export type { CancelSignal } from './cancel-signal.ts';
-export { type Clock, type Repetition, secondsSince, systemClock } from './clock.ts';
-export { Deadline, type DeadlineSource } from './deadline.ts';
+export { type Clock, type Repetition, secondsSince, systemClock } from './time/clock.ts';
+export { Deadline, type DeadlineSource } from './time/deadline.ts';
 export {
   allKeys,
   hasPrefix,
@@ -38,22 +38,21 @@ export { ignoresHangup, inheritingHangup, keepIgnoringHangup } from './process/h
 export { atTurnEnd, oneAtATime, soon } from './soon.ts';
 export { maxInt64, maxUint64, parseBool, parseInt64, parseUint64 } from './go/number.ts';
 export { quote, quoteRune } from './go/quote.ts';
-export {
-  atLeast,
-  checkLimit,
-  type InputLimit,
-  InputLimitError,
-  inputLimits,
-  limited,
-  LineSplitter,
-  peek,
-  readLimited,
-  readLimitedFile,
-} from './limited-input.ts';
+export { atLeast, checkLimit, type InputLimit, InputLimitError, inputLimits } from './input/limits.ts';
+export { LineSplitter } from './input/line-splitter.ts';
+export { peek } from './input/peek.ts';
+export { limited, readLimited, readLimitedFile } from './input/read-limited.ts';
 export { type LogEvent, logOf, type LogSink, type LogValue } from './log-event.ts';
 export { closing, fileError, isPresent, systemPath } from './files/system-files.ts';
-export { escapeControls, printable, unprintable } from './printable.ts';
-export { asUtf8, decodeSavedText, isWideText, textDecoderFor, WIDE_TEXT, withoutByteOrderMark } from './saved-text.ts';
+export { escapeControls, printable, unprintable } from './text/printable.ts';
+export {
+  asUtf8,
+  decodeSavedText,
+  isWideText,
+  textDecoderFor,
+  WIDE_TEXT,
+  withoutByteOrderMark,
+} from './text/saved-text.ts';
 export {
   type Advice,
   advice,
@@ -97,9 +96,9 @@ export { childController, onAbort, sharedSignal } from './signals.ts';
 export { Timer } from './waiting/timer.ts';
 export { nextTurn, sleep, whenAborted, withinLimits } from './waiting/wait.ts';
 export { formatSize, parseSize } from './go/si-size.ts';
-export { asError, codeOf, isAggregateError, isError, messageOf, TextError, workError } from './text-error.ts';
-export { utf8Decode, utf8DecodeStrict, utf8Encode } from './utf8.ts';
-export { hasRawBytes, rawText, rawTextBytes } from './raw-text.ts';
+export { asError, codeOf, isAggregateError, isError, messageOf, TextError, workError } from './text/text-error.ts';
+export { utf8Decode, utf8DecodeStrict, utf8Encode } from './text/utf8.ts';
+export { hasRawBytes, rawText, rawTextBytes } from './text/raw-text.ts';
 export { PROBE_NAME } from './etcd/probe-name.ts';
 export { ignoreUnusedSignals } from './process/unused-signals.ts';
 export { compareReleases, seriesOf } from './etcd/releases.ts';

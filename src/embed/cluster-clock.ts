@@ -1,5 +1,5 @@
 import { type Clock, nextTurn, type Repetition, systemClock } from '../base/index.ts';
-import { VirtualClock } from '../base/virtual-clock.ts';
+import { VirtualClock } from '../base/time/virtual-clock.ts';
 import type { ClusterClock } from './api.ts';
 import { StartError } from './options.ts';
 

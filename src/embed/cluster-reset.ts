@@ -1,5 +1,5 @@
 import { messageOf } from '../base/index.ts';
-import type { List } from '../base/list.ts';
+import type { List } from '../base/collections/list.ts';
 import { etcdErrors } from '../protocol/wire/etcd-error.ts';
 import { AlarmRequest_AlarmAction, AlarmType } from '../protocol/wire/index.ts';
 import type { Caller, Member } from '../server/member/index.ts';

@@ -1,6 +1,6 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { messageOf } from '../base/index.ts';
-import { withoutKeyText } from '../base/key-text.ts';
+import { withoutKeyText } from '../base/text/key-text.ts';
 import { readTlsFile } from '../client/tls/tls-file.ts';
 import type { EtcdPki } from '../server/pki/index.ts';
 import type { ServerTls } from '../server/api/index.ts';

@@ -1,6 +1,6 @@
 import type { Etcd3 } from 'etcd3';
 import { type LogEvent, messageOf } from '../base/index.ts';
-import type { List } from '../base/list.ts';
+import type { List } from '../base/collections/list.ts';
 import { openEtcd } from '../library/open.ts';
 import type { Address } from '../protocol/grpc/index.ts';
 import type { Login } from '../library/index.ts';

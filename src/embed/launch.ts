@@ -1,6 +1,6 @@
 import { randomBytes, randomInt } from 'node:crypto';
 import { messageOf, nextTurn, workError } from '../base/index.ts';
-import { List } from '../base/list.ts';
+import { List } from '../base/collections/list.ts';
 import { withTimeLimit } from '../base/waiting/time-limit.ts';
 import { DEFAULT_MAX_REQUEST_BYTES } from '../server/member/index.ts';
 import type { EtcdPki } from '../server/pki/index.ts';

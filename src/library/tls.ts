@@ -1,5 +1,5 @@
 import { inputLimits, messageOf, readLimitedFile } from '../base/index.ts';
-import { withoutKeyText } from '../base/key-text.ts';
+import { withoutKeyText } from '../base/text/key-text.ts';
 import { readForeignPem } from '../client/tls/foreign-pem.ts';
 import type { TlsFiles } from '../client/index.ts';
 import { materialOf, renewalOf } from '../client/tls/tls.ts';

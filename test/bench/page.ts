@@ -1,5 +1,5 @@
 /** Selects the figures for docs/reference/benchmarks.md and the README. */
-import { groupBy } from '../../src/base/group-by.ts';
+import { groupBy } from '../../src/base/collections/group-by.ts';
 import { CLUSTER_START } from './embed.ts';
 import { PAST_COMMANDS, pastSection } from './history.ts';
 import { COMPRESS_SECTION, ENCRYPT_SECTION, podsSection } from './kubernetes.ts';

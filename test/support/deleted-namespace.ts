@@ -1,6 +1,6 @@
 /** Deletes a namespace of a real Kubernetes cluster, restores it by the printed steps, and asks that cluster's kubectl. */
 import { expect } from 'vitest';
-import type { JsonObject } from '../../src/base/parse-json.ts';
+import type { JsonObject } from '../../src/base/text/parse-json.ts';
 import { nameOf, objectAt, objectsAt, remove, textAt } from '../../src/ecosystem/kubernetes/fields.ts';
 import { printedCommands } from './printed-commands.ts';
 import { shellQuote } from './processes/run.ts';

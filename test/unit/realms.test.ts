@@ -16,7 +16,7 @@ it('only isError uses instanceof with a class that each realm has for itself', (
   const globals: string[] = runInNewContext('Object.getOwnPropertyNames(globalThis)');
   // Jest gives its realm the Uint8Array of Node.js.
   const classes = globals.filter((name) => name !== 'Uint8Array');
-  expect(filesWith(new RegExp(String.raw`instanceof\s+(${classes.join('|')})\b`))).toEqual(['base/text-error.ts']);
+  expect(filesWith(new RegExp(String.raw`instanceof\s+(${classes.join('|')})\b`))).toEqual(['base/text/text-error.ts']);
 });
 
 it("only reportError calls process.emitWarning, which refuses another realm's errors", () => {

@@ -5,7 +5,7 @@
  *     etcdctl`member add ${name} --learner --peer-urls=${urls}`
  *     etcdutl`salvage ${dataDir} ${{ walDir, allEntries }} --output=salvaged.db`
  */
-import { rawText } from '../raw-text.ts';
+import { rawText } from '../text/raw-text.ts';
 
 type Word = string | Uint8Array | number | bigint;
 

@@ -8,7 +8,7 @@
  * 4. a doubtful salvage or a backup.
  */
 import { type Advice, advice, bare, inline, joinAdvice, type ShellCommand } from '../index.ts';
-import { printable } from '../printable.ts';
+import { printable } from '../text/printable.ts';
 import { etcdctl, etcdctlAt, etcdutl } from './printed-command.ts';
 
 export const START_FIRST = 'start the members that still have their data, because that loses nothing';

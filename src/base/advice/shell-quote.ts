@@ -1,5 +1,5 @@
-import { printable } from '../printable.ts';
-import { rawText, rawTextBytes } from '../raw-text.ts';
+import { printable } from '../text/printable.ts';
+import { rawText, rawTextBytes } from '../text/raw-text.ts';
 
 /** Quotes a word for a POSIX shell if it has special characters. For a command that a user pastes, see `shellWord`. */
 export const shellQuote = (word: string): string =>

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { compareText } from './peer-urls.ts';
-import { utf8Encode } from '../utf8.ts';
+import { utf8Encode } from '../text/utf8.ts';
 
 // Member and cluster IDs, computed as in etcd's server/etcdserver/api/membership. All members must compute identical
 // IDs.

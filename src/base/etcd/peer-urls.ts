@@ -1,8 +1,8 @@
 import { compareBytes } from '../bytes.ts';
 import { trimSpace } from '../go/space.ts';
 import { type GoUrl, parseGoUrl } from '../go/url.ts';
-import { TextError } from '../text-error.ts';
-import { utf8Encode } from '../utf8.ts';
+import { TextError } from '../text/text-error.ts';
+import { utf8Encode } from '../text/utf8.ts';
 
 /** The peer URLs of each member by name, each list sorted by text. */
 export type PeerUrlMap = ReadonlyMap<string, readonly GoUrl[]>;

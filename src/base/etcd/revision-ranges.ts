@@ -1,4 +1,4 @@
-import { partitionPoint } from '../partition-point.ts';
+import { partitionPoint } from '../collections/partition-point.ts';
 
 /** Revisions from `from` to `to`, both included. `to` is `maxInt64` if the end is unknown. */
 export interface RevisionRange {

@@ -1,7 +1,7 @@
 /** The error of a file operation, and what it proves about the file. */
 import { hint, type Message } from '../advice/message.ts';
 import { detailsOf, ExplainedError } from '../explained-error.ts';
-import { workError } from '../text-error.ts';
+import { workError } from '../text/text-error.ts';
 
 import type { FileInfo, FileSystem } from './files.ts';
 

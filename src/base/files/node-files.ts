@@ -3,8 +3,8 @@ import { dirname, resolve } from 'node:path';
 import type { File, FileSystem, OpenMode } from './files.ts';
 import { FileError, ifReadable, isModeRefused } from './file-errors.ts';
 import { closing, fileError, statFiles, systemPath } from './system-files.ts';
-import { hasRawBytes, rawText } from '../raw-text.ts';
-import { codeOf } from '../text-error.ts';
+import { hasRawBytes, rawText } from '../text/raw-text.ts';
+import { codeOf } from '../text/text-error.ts';
 
 const OPEN_FLAGS: Record<OpenMode, string> = { read: 'r', update: 'r+', create: 'wx+', replace: 'w+' };
 

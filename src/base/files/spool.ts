@@ -1,5 +1,5 @@
 import { assert } from '../assert.ts';
-import { checkLimit } from '../limited-input.ts';
+import { checkLimit } from '../input/limits.ts';
 import { type TemporaryFile, TemporarySpace } from './temporary-space.ts';
 
 /** The free memory is measured whenever this many further bytes have found no room in the file. */

@@ -2,7 +2,7 @@
  * Builds a list whose items are packed into a `Spool`, a buffer that overflows into a temporary file. Each item then
  * needs only a few bytes of memory.
  */
-import { List } from '../list.ts';
+import { List } from '../collections/list.ts';
 import type { Spool } from './spool.ts';
 
 const CHUNK_BYTES = 64 * 1024;

@@ -1,9 +1,9 @@
 /** What every command needs of real files: Go's texts for errors, and a look at a path. `node-files.ts` has the rest. */
 import fs from 'node:fs';
 import { builtins } from '../builtins.ts';
-import { hasRawBytes, rawTextBytes } from '../raw-text.ts';
+import { hasRawBytes, rawTextBytes } from '../text/raw-text.ts';
 import { onRelease, type Releasable } from '../release.ts';
-import { codeOf, isError } from '../text-error.ts';
+import { codeOf, isError } from '../text/text-error.ts';
 import { FileError, statIfPermitted } from './file-errors.ts';
 import type { FileInfo, FileSystem } from './files.ts';
 

@@ -1,12 +1,12 @@
 import { type Warning, warning } from '../advice/message.ts';
-import { checkLimit, inputLimits } from '../limited-input.ts';
+import { checkLimit, inputLimits } from '../input/limits.ts';
 import { builtins } from '../builtins.ts';
-import { workError } from '../text-error.ts';
+import { workError } from '../text/text-error.ts';
 import { discardTree, moveIntoPlace } from './directories.ts';
 import { isModeRefused } from './file-errors.ts';
 import type { FileSystem } from './files.ts';
 import { readFully, writeFully } from './read-write.ts';
-import { utf8Decode, utf8Encode } from '../utf8.ts';
+import { utf8Decode, utf8Encode } from '../text/utf8.ts';
 
 /** Reads a whole small file. @throws FileError, InputLimitError */
 export function readText(files: FileSystem, path: string): string {

@@ -1,6 +1,6 @@
 import { maxInt64, minInt64 } from './number.ts';
-import { TextError } from '../text-error.ts';
-import { utf8Encode } from '../utf8.ts';
+import { TextError } from '../text/text-error.ts';
+import { utf8Encode } from '../text/utf8.ts';
 
 const nanosecondsIn: ReadonlyMap<string, bigint> = new Map([
   ['ns', 1n],

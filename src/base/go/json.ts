@@ -1,5 +1,5 @@
 import { assert } from '../assert.ts';
-import { forEachRune, utf8DecodeStrict, utf8DecodeValid } from '../utf8.ts';
+import { forEachRune, utf8DecodeStrict, utf8DecodeValid } from '../text/utf8.ts';
 
 /** The values that {@link formatJson} accepts: bigint for integers of any size, Uint8Array for base64. */
 export type JsonInput =

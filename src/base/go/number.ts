@@ -1,6 +1,6 @@
 import { assert } from '../assert.ts';
 import { quote } from './quote.ts';
-import { TextError } from '../text-error.ts';
+import { TextError } from '../text/text-error.ts';
 
 /** The limits of Go's 64-bit integers. */
 export const maxInt64 = 0x7fff_ffff_ffff_ffffn;

@@ -1,5 +1,5 @@
-import { messageOf } from '../text-error.ts';
-import { utf8Encode } from '../utf8.ts';
+import { messageOf } from '../text/text-error.ts';
+import { utf8Encode } from '../text/utf8.ts';
 import { quote, quoteRune } from './quote.ts';
 
 /** The kind of error in a flag on the command line. */

@@ -1,6 +1,6 @@
 // The code points that are printable in Go 1.26, which uses Unicode 15.0. JavaScript's regular expression classes are
 // not used, because they change with the runtime, and the escapes in our output must not change.
-import { partitionPoint } from '../partition-point.ts';
+import { partitionPoint } from '../collections/partition-point.ts';
 
 /** The lengths, in base 36, of the alternating runs of unprintable and printable code points, from U+0080 on. */
 const runLengths = `

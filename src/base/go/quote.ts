@@ -1,5 +1,5 @@
 import { isPrint } from './print.ts';
-import { isRune, replacementRune, runeAt, runeLength, utf8DecodeValid, utf8Encode } from '../utf8.ts';
+import { isRune, replacementRune, runeAt, runeLength, utf8DecodeValid, utf8Encode } from '../text/utf8.ts';
 
 const BACKSLASH = 0x5c;
 const HEX_DIGITS = '0123456789abcdef';

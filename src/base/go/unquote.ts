@@ -1,6 +1,6 @@
-import { closingQuote } from '../closing-quote.ts';
-import { TextError } from '../text-error.ts';
-import { isRune, utf8Encode } from '../utf8.ts';
+import { closingQuote } from '../text/closing-quote.ts';
+import { TextError } from '../text/text-error.ts';
+import { isRune, utf8Encode } from '../text/utf8.ts';
 
 const controls: Readonly<Record<string, number>> = { a: 7, b: 8, f: 12, n: 10, r: 13, t: 9, v: 11, '\\': 92, '"': 34 };
 

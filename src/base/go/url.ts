@@ -1,6 +1,6 @@
 import { builtins } from '../builtins.ts';
 import { quote } from './quote.ts';
-import { TextError } from '../text-error.ts';
+import { TextError } from '../text/text-error.ts';
 
 /**
  * URLs as Go's net/url parses and formats them. A member's ID is a hash of the text of its peer URLs, so the text must

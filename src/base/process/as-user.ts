@@ -1,4 +1,4 @@
-import { messageOf, TextError } from '../text-error.ts';
+import { messageOf, TextError } from '../text/text-error.ts';
 
 /** The IDs by which the kernel decides what a process may do with a file. */
 export interface UserIds {

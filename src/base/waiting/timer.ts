@@ -1,4 +1,4 @@
-import type { Deadline } from '../deadline.ts';
+import type { Deadline } from '../time/deadline.ts';
 
 /** The longest delay that setTimeout accepts, about 25 days. With a longer delay, the timer fires immediately. */
 const MAX_TIMER_MS = 2_147_483_647;

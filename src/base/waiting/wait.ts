@@ -3,8 +3,8 @@
  * and the library's build can replace those, and because node:timers/promises refuses long delays and a `CancelSignal`.
  */
 import type { CancelSignal } from '../cancel-signal.ts';
-import type { Clock } from '../clock.ts';
-import type { Deadline } from '../deadline.ts';
+import type { Clock } from '../time/clock.ts';
+import type { Deadline } from '../time/deadline.ts';
 import { Timer } from './timer.ts';
 
 /** Unlike the timers of `systemClock`, these timers keep the process alive. */

@@ -1,6 +1,6 @@
 import { type AdviceText } from '../io/adviser.ts';
 import { type FileSystem, sleep, whenAborted } from '../../base/index.ts';
-import { counted } from '../../base/plural.ts';
+import { counted } from '../../base/text/plural.ts';
 import type { EncryptionConfig } from '../../ecosystem/kubernetes/index.ts';
 import { Activity, type Change } from './activity.ts';
 import { findFirstLevel, type FirstLevel } from './first-level.ts';

@@ -1,5 +1,5 @@
 import { isObject } from '../../base/is-object.ts';
-import type { JsonObject, JsonValue } from '../../base/parse-json.ts';
+import type { JsonObject, JsonValue } from '../../base/text/parse-json.ts';
 import { utf8DecodeStrict } from '../../base/index.ts';
 import { objectAt } from '../../ecosystem/kubernetes/fields.ts';
 import { type DecodedValue, encryptedBy } from '../../ecosystem/kubernetes/index.ts';

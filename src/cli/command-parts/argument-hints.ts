@@ -13,7 +13,7 @@ import {
   type ShellCommand,
   shellWord,
 } from '../../base/index.ts';
-import { counted } from '../../base/plural.ts';
+import { counted } from '../../base/text/plural.ts';
 import { hasDigest } from '../../offline/snapshot/source/digest.ts';
 import type { Init, RangeRequest } from '../../protocol/wire/index.ts';
 import type { Context } from '../program/context.ts';

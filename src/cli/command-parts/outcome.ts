@@ -1,6 +1,6 @@
 /** Errors of the commands that change many keys in several transactions. */
 import { type Detail, detailsOf, messageOf } from '../../base/index.ts';
-import { counted } from '../../base/plural.ts';
+import { counted } from '../../base/text/plural.ts';
 import type { Outcome } from '../../operations/guarded-writer/index.ts';
 import { CliError } from '../errors/errors.ts';
 import { ExitCode, interruptExitCode } from '../errors/exit-codes.ts';

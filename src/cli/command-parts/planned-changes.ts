@@ -1,6 +1,6 @@
 /** Lists and confirms the planned changes of `rollback` and `import`. Only `--diff` shows values, which may be secrets. */
 import { hint } from '../../base/index.ts';
-import type { List } from '../../base/list.ts';
+import type { List } from '../../base/collections/list.ts';
 import type { Connection, GuardedChange } from '../../operations/guarded-writer/index.ts';
 import { changeKind } from '../../operations/rollback/index.ts';
 import { badFeature, commandError } from '../errors/errors.ts';

@@ -1,5 +1,5 @@
 /** `--diff` of `import` and `rollback`. It is the only place where a plan shows values. */
-import type { List } from '../../base/list.ts';
+import type { List } from '../../base/collections/list.ts';
 import { decoderFor, type EncryptionConfig } from '../../ecosystem/kubernetes/index.ts';
 import { type Connection, type GuardedChange, MAX_TXN_OPS, readKeys } from '../../operations/guarded-writer/index.ts';
 import { valueChanges, valueLines } from '../printers/decoded/changes.ts';

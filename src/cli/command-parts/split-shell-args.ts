@@ -1,5 +1,5 @@
 import { unquote } from '../../base/go/unquote.ts';
-import { closingQuote } from '../../base/closing-quote.ts';
+import { closingQuote } from '../../base/text/closing-quote.ts';
 import { messageOf, rawText } from '../../base/index.ts';
 import { invalidInput } from '../errors/errors.ts';
 

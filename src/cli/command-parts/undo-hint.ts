@@ -1,7 +1,7 @@
 /** Shows a person the commands that revert a change. */
 import { advice, etcdctl, rawText } from '../../base/index.ts';
 import { formatRevisions, narrowScopes, revisionsOf, undoScopes } from '../../operations/rollback/index.ts';
-import type { List } from '../../base/list.ts';
+import type { List } from '../../base/collections/list.ts';
 import type { Connection, GuardedChange } from '../../operations/guarded-writer/index.ts';
 import { showsRemarks } from '../io/audience.ts';
 import type { Context } from '../program/context.ts';

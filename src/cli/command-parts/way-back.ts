@@ -2,7 +2,7 @@
  * The way back from a job of several transactions. An exact undo needs the revision of each transaction, which a killed
  * job never prints, and which a job with an unanswered write does not know. The revision before the job is always known.
  */
-import { counted } from '../../base/plural.ts';
+import { counted } from '../../base/text/plural.ts';
 import { advice, etcdctl, explained, type ShellCommand } from '../../base/index.ts';
 import type { Outcome, RunControl } from '../../operations/guarded-writer/index.ts';
 import type { Context } from '../program/context.ts';

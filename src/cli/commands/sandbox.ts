@@ -15,7 +15,7 @@ import {
   warning,
   whenAborted,
 } from '../../base/index.ts';
-import { counted } from '../../base/plural.ts';
+import { counted } from '../../base/text/plural.ts';
 import type { RunningSandbox, SandboxOptions } from '../../embed/sandbox/index.ts';
 import { chooseBackup } from '../command-parts/backup-folder.ts';
 import { identityFlag } from '../command-parts/lock-flags.ts';

@@ -1,5 +1,5 @@
 import { formatDuration, parseBool, parseDuration, parseInt64, parseUint64, quote } from '../../base/index.ts';
-import { withoutKeyText } from '../../base/key-text.ts';
+import { withoutKeyText } from '../../base/text/key-text.ts';
 import { formatCsvLine, parseCsvLine } from './csv.ts';
 
 /**

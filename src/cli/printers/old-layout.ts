@@ -2,7 +2,7 @@
 import { trimSpace } from '../../base/go/space.ts';
 import { formatJson } from '../../base/go/json.ts';
 import { printable } from '../../base/index.ts';
-import { maxOf } from '../../base/long-lists.ts';
+import { maxOf } from '../../base/collections/long-lists.ts';
 import type { SnapshotStatus } from '../../offline/snapshot/index.ts';
 import { answered } from './endpoints.ts';
 import type { PrinterOptions } from './options.ts';

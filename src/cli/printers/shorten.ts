@@ -1,4 +1,4 @@
-import { maxOf } from '../../base/long-lists.ts';
+import { maxOf } from '../../base/collections/long-lists.ts';
 import { displayWidth } from './table/width.ts';
 
 /**

@@ -1,6 +1,6 @@
 /** Names a choice of the API that the user may not have meant. A script is told only where a wrong guess looks like success. */
 import { cause, hint, warning } from '../../base/index.ts';
-import { plural } from '../../base/plural.ts';
+import { plural } from '../../base/text/plural.ts';
 import { commandError } from '../errors/errors.ts';
 import { isPersonAtShell } from '../io/audience.ts';
 import type { Output } from '../io/io.ts';

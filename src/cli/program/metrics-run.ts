@@ -1,6 +1,6 @@
 /** Runs a command with `-w prometheus`. The run prints its metrics exactly once, however it ends. */
 import { type Family, formatFamilies } from '../../base/exposition.ts';
-import { groupBy } from '../../base/group-by.ts';
+import { groupBy } from '../../base/collections/group-by.ts';
 import { hasRawBytes, printable, rawTextBytes, unprintable } from '../../base/index.ts';
 import { defaultSettings } from '../connection/index.ts';
 import { ExitCode } from '../errors/exit-codes.ts';

@@ -3,7 +3,7 @@
  * rely on that leniency, but only in a line that Go accepts. The numbers come from the usage line, so that no command is left out.
  */
 import { hint, type Message } from '../../base/index.ts';
-import { counted } from '../../base/plural.ts';
+import { counted } from '../../base/text/plural.ts';
 import { badArgs } from '../errors/errors.ts';
 import type { FlagSpecs } from '../flags/index.ts';
 import { dashText, flagKeyOf, mistypedFlag } from '../flags/typographic-dash.ts';

@@ -1,5 +1,5 @@
 import { advice, etcdctl, isError } from '../../base/index.ts';
-import { plural } from '../../base/plural.ts';
+import { plural } from '../../base/text/plural.ts';
 import { GrpcError, TransportFailure } from '../../protocol/grpc/index.ts';
 import type { Explanation } from '../errors.ts';
 import type { Quorum, Situation, Voter } from './situation.ts';

@@ -3,7 +3,7 @@
  * there.
  */
 import { asError, attempt } from '../../base/index.ts';
-import { type JsonValue, parseJson } from '../../base/parse-json.ts';
+import { type JsonValue, parseJson } from '../../base/text/parse-json.ts';
 import type { Member } from '../../protocol/wire/index.ts';
 import type { Reach } from '../config.ts';
 import { readServedCertificate } from './certificates.ts';

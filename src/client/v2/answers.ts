@@ -1,6 +1,6 @@
 /** Reads the JSON of an answer. Anything may answer at an endpoint, so no field is trusted to exist. */
 import { isError, quote } from '../../base/index.ts';
-import type { JsonObject, JsonValue } from '../../base/parse-json.ts';
+import type { JsonObject, JsonValue } from '../../base/text/parse-json.ts';
 import { NoV2Api, V2Error } from './errors.ts';
 import type { Answer } from './exchange.ts';
 

@@ -1,6 +1,6 @@
 /** The users and roles of the v2 API. They are separate from the users and roles of v3. */
 import type { JsonInput } from '../../base/go/json.ts';
-import type { JsonObject, JsonValue } from '../../base/parse-json.ts';
+import type { JsonObject, JsonValue } from '../../base/text/parse-json.ts';
 import { bodyOf, foreignAnswer, listIn, objectIn, textIn, withStatus } from './answers.ts';
 import type { V2Client } from './client.ts';
 import { V2Error } from './errors.ts';

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { sleep } from '../../base/index.ts';
-import type { JsonValue } from '../../base/parse-json.ts';
+import type { JsonValue } from '../../base/text/parse-json.ts';
 import { bodyOf, foreignAnswer, integerIn, listIn, objectIn, textIn } from './answers.ts';
 import type { V2Client } from './client.ts';
 import { Unavailable, V2Error } from './errors.ts';

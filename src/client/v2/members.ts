@@ -1,4 +1,4 @@
-import type { JsonValue } from '../../base/parse-json.ts';
+import type { JsonValue } from '../../base/text/parse-json.ts';
 import { parsePeerUrls } from '../../base/etcd/peer-urls.ts';
 import { bodyOf, foreignAnswer, listIn, objectIn, textIn, withStatus } from './answers.ts';
 import type { V2Client } from './client.ts';

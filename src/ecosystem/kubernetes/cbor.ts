@@ -1,4 +1,4 @@
-import type { JsonObject, JsonValue } from '../../base/parse-json.ts';
+import type { JsonObject, JsonValue } from '../../base/text/parse-json.ts';
 import { TextError, utf8Decode } from '../../base/index.ts';
 import { checkDepth, finite } from './decoder-limit.ts';
 

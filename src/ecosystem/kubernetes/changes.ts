@@ -1,7 +1,7 @@
 /** What two consecutive versions of an object say about the write between them. */
 import { isDeepStrictEqual } from 'node:util';
 import { isObject } from '../../base/is-object.ts';
-import { type JsonObject, type JsonValue, parseJson } from '../../base/parse-json.ts';
+import { type JsonObject, type JsonValue, parseJson } from '../../base/text/parse-json.ts';
 import { formatJson } from '../../base/go/json.ts';
 import { attempt } from '../../base/index.ts';
 import { objectAt, objectsAt, textAt, valueAt } from './fields.ts';

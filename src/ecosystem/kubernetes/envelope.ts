@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../base/parse-json.ts';
+import type { JsonObject } from '../../base/text/parse-json.ts';
 import { TextError } from '../../base/index.ts';
 import { knownReleases } from './gen/schema.ts';
 import { MAX_UNKNOWN_FIELDS, readMessage } from './message.ts';

@@ -1,6 +1,6 @@
 /** Access to objects of any kind and version. A field that is missing or has another type reads as empty. */
 import { isObject } from '../../base/is-object.ts';
-import type { JsonObject, JsonValue } from '../../base/parse-json.ts';
+import type { JsonObject, JsonValue } from '../../base/text/parse-json.ts';
 
 type Value = JsonValue | undefined;
 

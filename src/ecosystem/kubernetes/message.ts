@@ -1,5 +1,5 @@
 import { isObject } from '../../base/is-object.ts';
-import type { JsonObject, JsonValue } from '../../base/parse-json.ts';
+import type { JsonObject, JsonValue } from '../../base/text/parse-json.ts';
 import { DecoderLimitError } from './decoder-limit.ts';
 import { plainReaders } from './plain-types.ts';
 import { ProtobufReader, Wire } from './protobuf-reader.ts';

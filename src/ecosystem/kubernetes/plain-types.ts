@@ -1,4 +1,4 @@
-import { JsonLimitError, type JsonValue, parseJson } from '../../base/parse-json.ts';
+import { JsonLimitError, type JsonValue, parseJson } from '../../base/text/parse-json.ts';
 import { formatDuration, NO_BYTES, utf8Decode } from '../../base/index.ts';
 import { DecoderLimitError, finite } from './decoder-limit.ts';
 import { type ProtobufReader, Wire } from './protobuf-reader.ts';

@@ -1,5 +1,5 @@
 /** Checks whether the API server could read a stored value when it lists the value's resource. */
-import type { JsonObject } from '../../base/parse-json.ts';
+import type { JsonObject } from '../../base/text/parse-json.ts';
 import { builtInGroupOf } from './built-in-resources.ts';
 import { type EncryptionConfig, type Providers, providersFor } from './encryption/config.ts';
 import { decryptValue, type EncryptedBy, encryptedBy, looksStored } from './encryption/decrypt.ts';

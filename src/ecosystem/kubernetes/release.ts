@@ -1,5 +1,5 @@
 /** Reads the release of Kubernetes from its evidence, and says what that release and its tools can do. */
-import type { JsonObject } from '../../base/parse-json.ts';
+import type { JsonObject } from '../../base/text/parse-json.ts';
 import { textAt } from './fields.ts';
 
 /** A minor release: 16 stands for Kubernetes 1.16. */

@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../base/parse-json.ts';
+import type { JsonObject } from '../../base/text/parse-json.ts';
 import { objectAt, textAt, textsAt } from './fields.ts';
 
 const shortNames: ReadonlyMap<string, string> = new Map(

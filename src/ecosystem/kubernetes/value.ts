@@ -1,5 +1,5 @@
 import { isObject } from '../../base/is-object.ts';
-import { JsonLimitError, type JsonObject, type JsonValue, parseJson } from '../../base/parse-json.ts';
+import { JsonLimitError, type JsonObject, type JsonValue, parseJson } from '../../base/text/parse-json.ts';
 import { messageOf, utf8DecodeStrict } from '../../base/index.ts';
 import { type DecoderLimit, DecoderLimitError } from './decoder-limit.ts';
 import type { EncryptionConfig } from './encryption/config.ts';

@@ -9,7 +9,7 @@ import {
   type SyntaxNode,
 } from 'unbash';
 import { shellQuote } from '../../base/index.ts';
-import { pushAll } from '../../base/long-lists.ts';
+import { pushAll } from '../../base/collections/long-lists.ts';
 import { builtins, splitAssignment } from './builtins.ts';
 import { Expander } from './expand.ts';
 import { type Call, findEtcdctl } from './programs.ts';

@@ -15,7 +15,7 @@ import {
 } from '../../base/index.ts';
 import { memorySpool, type Spool } from '../../base/files/spool.ts';
 import { type Packing, SpooledList } from '../../base/files/spooled-list.ts';
-import { List } from '../../base/list.ts';
+import { List } from '../../base/collections/list.ts';
 import { findMember, withKeysOf } from '../../offline/rescue/open-keys.ts';
 import {
   formatOf,

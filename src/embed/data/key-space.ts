@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { allKeys, concatBytes, prefixRange, utf8Decode, utf8Encode } from '../../base/index.ts';
-import type { List } from '../../base/list.ts';
+import type { List } from '../../base/collections/list.ts';
 import { collectGarbage } from '../../base/process/garbage.ts';
 import type { Caller, MemberApi } from '../../server/member/index.ts';
 import { rangeOf } from '../../server/api/index.ts';

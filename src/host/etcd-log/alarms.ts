@@ -1,5 +1,5 @@
 /** Follows alarms from run to run. etcd stores an alarm in its database, so a restart does not end it. */
-import { minOf } from '../../base/long-lists.ts';
+import { minOf } from '../../base/collections/long-lists.ts';
 import { EPISODE_PAUSE_MS, msBetween, ruleOf } from './events.ts';
 import type { LogEvent, Position, Run } from './log.ts';
 import { alarmRaised, type Problem } from './rules.ts';

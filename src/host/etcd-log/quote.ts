@@ -1,5 +1,5 @@
 /** Makes text from a log safe to show. Logs hold clients' keys, command lines and the values of variables. */
-import { maskPasswords } from '../../base/passwords.ts';
+import { maskPasswords } from '../../base/text/passwords.ts';
 
 const MAX_QUOTE_LENGTH = 240;
 const HIDDEN = '…';

@@ -1,6 +1,6 @@
 /** The partial files that killed runs have left in a folder of backups. A running save holds a lock on its partial file. */
 import { join } from 'node:path';
-import { DAY_MS } from '../../base/day.ts';
+import { DAY_MS } from '../../base/time/units.ts';
 import { type FileLock, tryLockFile } from '../../base/files/file-lock.ts';
 import { volumeOf } from '../../base/files/volume.ts';
 import { discardTree } from '../../base/files/directories.ts';

@@ -1,6 +1,6 @@
 import { bugBehind } from '../../base/bugs.ts';
 import { TemporaryFileError, TemporarySpace } from '../../base/files/temporary-space.ts';
-import { groupBy } from '../../base/group-by.ts';
+import { groupBy } from '../../base/collections/group-by.ts';
 import { type Clock, FileError, type FileSystem, messageOf, onRelease, workError } from '../../base/index.ts';
 import type { OnProgress } from './download.ts';
 import { bugText } from './errors.ts';

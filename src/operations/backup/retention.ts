@@ -1,5 +1,5 @@
-import { DAY_MS } from '../../base/day.ts';
-import { groupBy } from '../../base/group-by.ts';
+import { DAY_MS } from '../../base/time/units.ts';
+import { groupBy } from '../../base/collections/group-by.ts';
 import type { BackupFile } from './files.ts';
 
 /** A length of time as restic has it. A year is a year of the calendar. */

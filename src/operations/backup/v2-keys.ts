@@ -1,5 +1,5 @@
 /** Finds out whether a cluster has keys of the v2 API, which are in no snapshot. */
-import { type JsonValue, parseJson } from '../../base/parse-json.ts';
+import { type JsonValue, parseJson } from '../../base/text/parse-json.ts';
 import { attempt, messageOf, quote, type Warning, warning } from '../../base/index.ts';
 import { objectsAt, textAt } from '../../ecosystem/kubernetes/fields.ts';
 import type { Inspector } from '../cluster/index.ts';

@@ -1,6 +1,6 @@
 /** Reads a member's page /debug/vars. */
 import { isObject } from '../../base/is-object.ts';
-import { type JsonValue, parseJson } from '../../base/parse-json.ts';
+import { type JsonValue, parseJson } from '../../base/text/parse-json.ts';
 import { attempt } from '../../base/index.ts';
 import { formatId } from '../../base/etcd/member-ids.ts';
 import type { MetricsDependencies } from './member-metrics.ts';

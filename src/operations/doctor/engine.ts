@@ -30,7 +30,7 @@ import { tried } from './trial.ts';
 import { type Fix, fixLines, fixText, nextStepOf, type PrintAdvice } from './fix.ts';
 import { evidenceOf } from './exhibits/index.ts';
 import { localSituation } from './evidence/node/situation.ts';
-import { withoutPasswords } from '../../base/passwords.ts';
+import { withoutPasswords } from '../../base/text/passwords.ts';
 
 export interface DoctorOptions {
   /**

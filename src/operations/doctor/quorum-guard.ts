@@ -1,5 +1,5 @@
 /** While a voter is missing, its return comes first, and no fix stops another voter. This holds for every cause. */
-import { plural } from '../../base/plural.ts';
+import { plural } from '../../base/text/plural.ts';
 import { followsLeader } from '../cluster/index.ts';
 import { CERTIFICATES } from './advice/log-wording/wording.ts';
 import type { FindingCode } from './codes.ts';

@@ -1,5 +1,5 @@
 /** Merges the findings of all checks, so that a cause appears once, and puts causes before their symptoms. */
-import { groupBy } from '../../base/group-by.ts';
+import { groupBy } from '../../base/collections/group-by.ts';
 import { ancestryOf } from './catalogue.ts';
 import type { Cause, Detection } from './cause.ts';
 import type { FindingCode } from './codes.ts';

@@ -1,6 +1,6 @@
 /** Times in findings. */
 import { timeInName } from '../../base/files/time-in-name.ts';
-import { DAY_MS } from '../../base/day.ts';
+import { DAY_MS } from '../../base/time/units.ts';
 import type { Position } from '../../host/etcd-log/index.ts';
 
 export const timeText = (time: Date): string => time.toISOString().replace(/\.\d+Z$/, 'Z');

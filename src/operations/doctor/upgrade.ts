@@ -2,7 +2,7 @@
  * Reads the facts that an upgrade depends on from a running cluster. It never requests /health, which can write to the
  * log.
  */
-import type { JsonValue } from '../../base/parse-json.ts';
+import type { JsonValue } from '../../base/text/parse-json.ts';
 import { messageOf } from '../../base/index.ts';
 import { ClientError, failedWith } from '../../client/index.ts';
 import { objectsAt, valueAt } from '../../ecosystem/kubernetes/fields.ts';
@@ -31,7 +31,7 @@ import type { MemberMetrics } from './evidence/metrics.ts';
 import { type Page, readPage } from './evidence/pages.ts';
 import { memberName } from './evidence/subject.ts';
 import type { DoctorReport } from './report.ts';
-import { withoutPasswords } from '../../base/passwords.ts';
+import { withoutPasswords } from '../../base/text/passwords.ts';
 
 /** The member on this host. */
 interface LocalMember extends Pick<MemberFacts, 'running' | 'advice' | 'obstacles' | 'certificates'> {

@@ -67,7 +67,7 @@ async function readMapping(
     if (name === undefined || text === undefined)
       throw refusal(`the ${name === undefined ? 'key' : 'value of'} ${printable(key)} is not UTF-8`);
     const entry = Buffer.from(entryText(name, text));
-    checkLimit((bytes += entry.length), inputLimits.testData);
+    checkLimit((bytes += entry.length), inputLimits.mapping);
     entries.push(entry);
   }
   return { text: entries.length > 0 ? Buffer.concat(entries) : Buffer.from('{}\n'), leased };

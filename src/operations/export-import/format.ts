@@ -15,7 +15,7 @@
  */
 import { isUtf8 } from 'node:buffer';
 import { isObject } from '../../base/is-object.ts';
-import { type JsonObject, type JsonValue, parseJson } from '../../base/parse-json.ts';
+import { type JsonObject, type JsonValue, parseJson } from '../../base/text/parse-json.ts';
 import { asBuffer, attempt, hint, latin1, TextError } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { KeyValueReader } from '../../protocol/wire/key-value-reader.ts';

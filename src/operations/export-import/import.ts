@@ -1,5 +1,5 @@
 import { type Advice, assert, equalBytes, hint, latin1, prefixRange, quote, singleKey } from '../../base/index.ts';
-import { List } from '../../base/list.ts';
+import { List } from '../../base/collections/list.ts';
 import type { Spool } from '../../base/files/spool.ts';
 import { type Packing, SpooledList } from '../../base/files/spooled-list.ts';
 import { OperationError } from '../../base/operation-error.ts';

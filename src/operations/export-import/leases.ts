@@ -1,6 +1,6 @@
 /** The guards for keys that are written back with the ID of the lease that they once had. */
 import { quote, type Warning, warning } from '../../base/index.ts';
-import type { List } from '../../base/list.ts';
+import type { List } from '../../base/collections/list.ts';
 import { forEachParallel } from '../keys/index.ts';
 import { type Entry, invalidInput, isLockKey, mayBeRounded } from './format.ts';
 import { type Connection, Tally } from '../guarded-writer/index.ts';

@@ -1,5 +1,5 @@
 import { compareBytes, equalBytes } from '../../base/index.ts';
-import type { List } from '../../base/list.ts';
+import type { List } from '../../base/collections/list.ts';
 import type { CallBounds, Client } from '../../client/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import {

@@ -1,6 +1,6 @@
 /** Finds the keys that `import --prune` deletes. */
 import { hasPrefix, hint, latin1, prefixRange, printable, quote } from '../../base/index.ts';
-import type { List } from '../../base/list.ts';
+import type { List } from '../../base/collections/list.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { eachKey, readPages } from '../../client/pages/pages.ts';
 import { type GuardedChange, isApiServerObject, isInRegistry, type WriteStore } from '../guarded-writer/index.ts';

@@ -5,7 +5,7 @@
  *     {"header":{"revision":7},"kvs":[{"key":"L2E=","mod_revision":7,"value":"MQ==","lease":75}],"count":1}
  */
 import { isObject } from '../../base/is-object.ts';
-import { type JsonObject, type JsonValue, parseJson } from '../../base/parse-json.ts';
+import { type JsonObject, type JsonValue, parseJson } from '../../base/text/parse-json.ts';
 import {
   checkLimit,
   type InputLimit,

@@ -3,7 +3,7 @@
  * the branch that does not run. The server still checks that branch for permissions, size and the quota.
  */
 import { NO_BYTES, warning, type Warning } from '../../base/index.ts';
-import type { List } from '../../base/list.ts';
+import type { List } from '../../base/collections/list.ts';
 import { Compare_CompareTarget, type Init, type TxnRequest } from '../../protocol/wire/index.ts';
 import { type MetricsDependencies, surveyingOnce, takesReadingTxns } from '../cluster/index.ts';
 import { MAX_TXN_OPS, sendInBatches } from './batches.ts';

@@ -1,5 +1,5 @@
 /** Writes changes in transactions that fit the server's limits, and records what became of each transaction. */
-import type { List } from '../../base/list.ts';
+import type { List } from '../../base/collections/list.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { ClientError } from '../../client/index.ts';
 import { mayHaveBeenApplied } from '../../client/outcome.ts';

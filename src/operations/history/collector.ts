@@ -1,7 +1,7 @@
-import { groupBy } from '../../base/group-by.ts';
+import { groupBy } from '../../base/collections/group-by.ts';
 import { latin1, NO_BYTES, type Warning } from '../../base/index.ts';
 import { collectGarbage } from '../../base/process/garbage.ts';
-import { List } from '../../base/list.ts';
+import { List } from '../../base/collections/list.ts';
 import { memorySpool, type Spool } from '../../base/files/spool.ts';
 import { SpooledList } from '../../base/files/spooled-list.ts';
 import type { Event, KeyValue, ResponseHeader } from '../../protocol/wire/index.ts';

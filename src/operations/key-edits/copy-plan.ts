@@ -1,6 +1,6 @@
 /** Decides what a copy or a move does with each key. It changes nothing. */
 import { type KeyRange, latin1, type Message, prefixRange, singleKey } from '../../base/index.ts';
-import type { List } from '../../base/list.ts';
+import type { List } from '../../base/collections/list.ts';
 import type { Spool } from '../../base/files/spool.ts';
 import { type Packing, SpooledList } from '../../base/files/spooled-list.ts';
 import { eachKey, keyAfter, readPages } from '../../client/pages/pages.ts';

@@ -1,6 +1,6 @@
 /** Checks and writes the plan of a copy or a move. */
 import { correction, hint, printable } from '../../base/index.ts';
-import { plural } from '../../base/plural.ts';
+import { plural } from '../../base/text/plural.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import {
   type Connection,

@@ -1,6 +1,6 @@
 /** Deletes a range, but only the values that a snapshot has. */
 import type { KeyRange } from '../../base/index.ts';
-import { List } from '../../base/list.ts';
+import { List } from '../../base/collections/list.ts';
 import type { DeleteRangeResponse, KeyValue } from '../../protocol/wire/index.ts';
 import type { ReadDependencies } from '../keys/index.ts';
 import { type GuardedChange, openStore, type Outcome, type RunControl, spanOf } from '../guarded-writer/index.ts';

@@ -1,4 +1,4 @@
-import type { List } from '../../base/list.ts';
+import type { List } from '../../base/collections/list.ts';
 import type { Packing } from '../../base/files/spooled-list.ts';
 import {
   type Connection,

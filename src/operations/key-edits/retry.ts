@@ -1,5 +1,5 @@
 /** What the changes of many keys do about a conflict: they read the keys again, and give up the keys that stay busy. */
-import { List } from '../../base/list.ts';
+import { List } from '../../base/collections/list.ts';
 import {
   ConflictError,
   type Connection,

@@ -1,5 +1,5 @@
 import { type Detail, etcdctl, hint, printable } from '../../base/index.ts';
-import { List } from '../../base/list.ts';
+import { List } from '../../base/collections/list.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { ClientError } from '../../client/index.ts';
 import type { KeyValue, ResponseHeader } from '../../protocol/wire/index.ts';

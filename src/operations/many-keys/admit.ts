@@ -1,5 +1,5 @@
 import { advice, type Advice, explained, hint, latin1, type Message, printable, warning } from '../../base/index.ts';
-import type { List } from '../../base/list.ts';
+import type { List } from '../../base/collections/list.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { isLockKey } from '../export-import/format.ts';
 import type { GuardedChange } from '../guarded-writer/index.ts';

@@ -1,6 +1,6 @@
 import { type Detail, explained, hint, type Message, warning } from '../../base/advice/message.ts';
 import { advice, type Advice, Deadline, etcdctl } from '../../base/index.ts';
-import { plural } from '../../base/plural.ts';
+import { plural } from '../../base/text/plural.ts';
 import { formatId } from '../../base/etcd/member-ids.ts';
 import {
   CORRUPT_TEXT,

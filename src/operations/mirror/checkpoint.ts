@@ -1,4 +1,4 @@
-import { type JsonValue, parseJson } from '../../base/parse-json.ts';
+import { type JsonValue, parseJson } from '../../base/text/parse-json.ts';
 import { formatJson } from '../../base/go/json.ts';
 import { decodeSavedText, type FileSystem, hint, messageOf } from '../../base/index.ts';
 import { readBytes, replacePrivateText } from '../../base/files/text-files.ts';

@@ -1,5 +1,5 @@
 import { hint, printable, type Warning } from '../../base/index.ts';
-import type { List } from '../../base/list.ts';
+import type { List } from '../../base/collections/list.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { parseRegistryKey, textAt, whyUnreadable } from '../../ecosystem/kubernetes/index.ts';
 import { isApiServerObject, isInRegistry, Tally } from '../guarded-writer/index.ts';

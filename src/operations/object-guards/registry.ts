@@ -1,6 +1,6 @@
-import type { JsonObject, JsonValue } from '../../base/parse-json.ts';
+import type { JsonObject, JsonValue } from '../../base/text/parse-json.ts';
 import { latin1, prefixRange } from '../../base/index.ts';
-import type { List } from '../../base/list.ts';
+import type { List } from '../../base/collections/list.ts';
 import { decoderFor, type EncryptionConfig, textAt } from '../../ecosystem/kubernetes/index.ts';
 import type { Store } from '../history/index.ts';
 import { type Change } from './change.ts';

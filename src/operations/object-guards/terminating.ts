@@ -5,7 +5,7 @@
  * taken at the revision before the first of these writes.
  */
 import { type KeyRange, prefixRange, printable, rawText, singleKey, utf8Encode, hint } from '../../base/index.ts';
-import type { List } from '../../base/list.ts';
+import type { List } from '../../base/collections/list.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { ClientError } from '../../client/index.ts';
 import {

@@ -3,8 +3,8 @@
  * gone. So a write of several keys must keep every such volume together with its claim, even between two transactions.
  */
 import { hint, latin1, printable, type Warning, warning } from '../../base/index.ts';
-import { pushAll } from '../../base/long-lists.ts';
-import type { List } from '../../base/list.ts';
+import { pushAll } from '../../base/collections/long-lists.ts';
+import type { List } from '../../base/collections/list.ts';
 import { valueAt } from '../../ecosystem/kubernetes/fields.ts';
 import { type EncryptionConfig, isTerminating, textAt } from '../../ecosystem/kubernetes/index.ts';
 import { isDenied, requestFailure } from '../cluster/index.ts';

@@ -2,7 +2,7 @@
  * Finds deleted objects in the history. `kubectl delete -f` and `helm uninstall` delete objects one by one, so the last
  * revision before a namespace's deletion may already lack some of its objects.
  */
-import type { JsonObject } from '../../base/parse-json.ts';
+import type { JsonObject } from '../../base/text/parse-json.ts';
 import { type KeyRange, prefixRange, utf8Encode } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { ClientError } from '../../client/index.ts';

@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../base/parse-json.ts';
+import type { JsonObject } from '../../base/text/parse-json.ts';
 import { type Detail, printable } from '../../base/index.ts';
 import { type DecodedValue, decoderFor, type EncryptionConfig } from '../../ecosystem/kubernetes/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';

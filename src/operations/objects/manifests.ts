@@ -1,5 +1,5 @@
-import type { JsonObject } from '../../base/parse-json.ts';
-import { groupBy } from '../../base/group-by.ts';
+import type { JsonObject } from '../../base/text/parse-json.ts';
+import { groupBy } from '../../base/collections/group-by.ts';
 import {
   type KeyRange,
   type Message,

@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../base/parse-json.ts';
+import type { JsonObject } from '../../base/text/parse-json.ts';
 import { type KeyRange, prefixRange, singleKey, utf8Encode } from '../../base/index.ts';
 import { ClientError } from '../../client/index.ts';
 import {

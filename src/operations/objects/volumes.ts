@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../base/parse-json.ts';
+import type { JsonObject } from '../../base/text/parse-json.ts';
 import { utf8Encode } from '../../base/index.ts';
 import { type EncryptionConfig, groupKindOf, nameOf, rootOf, textAt } from '../../ecosystem/kubernetes/index.ts';
 import type { KeySource } from '../source/index.ts';

@@ -1,5 +1,5 @@
 import { latin1, NO_BYTES } from '../../base/index.ts';
-import type { List } from '../../base/list.ts';
+import type { List } from '../../base/collections/list.ts';
 import { SpooledList } from '../../base/files/spooled-list.ts';
 import { type CallBounds, failedWith } from '../../client/index.ts';
 import { OperationError } from '../../base/operation-error.ts';

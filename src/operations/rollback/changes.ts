@@ -1,5 +1,5 @@
 import { compareBytes, equalBytes, latin1 } from '../../base/index.ts';
-import type { List } from '../../base/list.ts';
+import type { List } from '../../base/collections/list.ts';
 import { type Change, type Version } from '../object-guards/index.ts';
 
 export { type Change, changePacking, type Version } from '../object-guards/index.ts';

@@ -1,4 +1,4 @@
-import type { List } from '../../base/list.ts';
+import type { List } from '../../base/collections/list.ts';
 import type { Change, Skipped } from './changes.ts';
 
 /** Skips the changes whose lease is gone, or with `drop` makes their keys permanent. */

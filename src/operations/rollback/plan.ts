@@ -9,7 +9,7 @@ import {
   prefixRange,
   type Warning,
 } from '../../base/index.ts';
-import type { List } from '../../base/list.ts';
+import type { List } from '../../base/collections/list.ts';
 import { memorySpool, type Spool } from '../../base/files/spool.ts';
 import { SpooledList } from '../../base/files/spooled-list.ts';
 import { ClientError } from '../../client/index.ts';

@@ -1,5 +1,5 @@
 import { quoteJson } from '../../base/go/json.ts';
-import { closingQuote } from '../../base/closing-quote.ts';
+import { closingQuote } from '../../base/text/closing-quote.ts';
 import { TextError } from '../../base/index.ts';
 
 /** The token of a value. For an object or an array, it is only the first character. */

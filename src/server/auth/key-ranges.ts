@@ -1,5 +1,5 @@
 import { compareBytes, type KeyRange } from '../../base/index.ts';
-import { partitionPoint } from '../../base/partition-point.ts';
+import { partitionPoint } from '../../base/collections/partition-point.ts';
 
 /** The keys from `begin` (inclusive) to `end` (exclusive); without `end`, all keys from `begin` on. */
 interface Interval {

@@ -1,7 +1,7 @@
 /** The state machine of a member without raft, peers or timers, for tools that replay a log. */
 import type { TokenProvider } from '../auth/index.ts';
 import type { Backend, BucketReader, Journal } from '../backend/index.ts';
-import { VirtualClock } from '../../base/virtual-clock.ts';
+import { VirtualClock } from '../../base/time/virtual-clock.ts';
 import { Metrics } from '../metrics/index.ts';
 import { type ConfChangeV1, EMPTY_CONF_STATE } from '../raft/index.ts';
 import type { InternalRaftRequest } from '../../protocol/wire/disk.ts';

@@ -1,5 +1,5 @@
 import { compareBytes, concatBytes } from '../../base/index.ts';
-import { partitionPoint } from '../../base/partition-point.ts';
+import { partitionPoint } from '../../base/collections/partition-point.ts';
 
 /** The keys from `start`, inclusive, to `end`, exclusive. */
 interface Interval {

@@ -1,4 +1,4 @@
-import { type JsonValue, parseJson } from '../../base/parse-json.ts';
+import { type JsonValue, parseJson } from '../../base/text/parse-json.ts';
 import { formatJson, type JsonInput } from '../../base/go/json.ts';
 import { TextError } from '../../base/index.ts';
 import type { MemberVersions } from '../member/index.ts';

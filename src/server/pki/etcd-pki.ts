@@ -1,4 +1,4 @@
-import { DAY_MS } from '../../base/day.ts';
+import { DAY_MS } from '../../base/time/units.ts';
 import { type CertificatePair, issueAuthority, type Subject, type Validity } from './authority.ts';
 
 /** The certificates of an etcd cluster, as kubeadm creates them. */

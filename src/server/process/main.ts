@@ -16,7 +16,7 @@ import {
   readLimitedFile,
   systemClock,
 } from '../../base/index.ts';
-import { withoutKeyText } from '../../base/key-text.ts';
+import { withoutKeyText } from '../../base/text/key-text.ts';
 import { MemberRemovedError, MemberStartError, SERVER_VERSION } from '../member/index.ts';
 import { SettingsError } from './check-settings.ts';
 import { configure } from './configure.ts';

@@ -1,5 +1,5 @@
 import { compareBytes, equalBytes, NO_BYTES } from '../../base/index.ts';
-import { partitionPoint } from '../../base/partition-point.ts';
+import { partitionPoint } from '../../base/collections/partition-point.ts';
 import { BboltError } from './errors.ts';
 import { bucketValue, INLINE_SHARE } from './bucket-value.ts';
 import { MAX_DEPTH } from './format.ts';

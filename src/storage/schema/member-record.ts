@@ -1,4 +1,4 @@
-import { type JsonValue, parseJson } from '../../base/parse-json.ts';
+import { type JsonValue, parseJson } from '../../base/text/parse-json.ts';
 import { formatJson } from '../../base/go/json.ts';
 import { TextError, utf8Decode, utf8Encode } from '../../base/index.ts';
 

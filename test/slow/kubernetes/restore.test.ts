@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { JsonObject } from '../../../src/base/parse-json.ts';
+import type { JsonObject } from '../../../src/base/text/parse-json.ts';
 import { startCluster as startOwnCluster } from '../../../src/embed/index.ts';
 import { nameOf, objectAt, objectsAt, remove, textAt } from '../../../src/ecosystem/kubernetes/fields.ts';
 import { describeNewestEtcd } from '../../support/servers/describe-etcd.ts';

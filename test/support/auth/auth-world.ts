@@ -1,7 +1,7 @@
 import { AuthStore, type AuthStoreOptions, type Identity, openTokenProvider } from '../../../src/server/auth/index.ts';
 import type { TokenProvider } from '../../../src/server/auth/index.ts';
 import type { LogEvent } from '../../../src/base/index.ts';
-import { VirtualClock } from '../../../src/base/virtual-clock.ts';
+import { VirtualClock } from '../../../src/base/time/virtual-clock.ts';
 import { type Permission, Permission_Type } from '../../../src/protocol/wire/index.ts';
 import { MemoryBuckets } from '../fakes/memory-buckets.ts';
 

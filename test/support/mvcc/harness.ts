@@ -1,4 +1,4 @@
-import { VirtualClock } from '../../../src/base/virtual-clock.ts';
+import { VirtualClock } from '../../../src/base/time/virtual-clock.ts';
 import type { BucketReader, Record } from '../../../src/server/backend/index.ts';
 import { compareBytes } from '../../../src/base/index.ts';
 import {

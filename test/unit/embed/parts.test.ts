@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../src/base/virtual-clock.ts';
+import { VirtualClock } from '../../../src/base/time/virtual-clock.ts';
 import { variableName } from '../../../src/cli/connection/environment.ts';
 import { connectionSpecs, localSpecs } from '../../../src/cli/connection/globals.ts';
 import { EmbeddedClock } from '../../../src/embed/cluster-clock.ts';

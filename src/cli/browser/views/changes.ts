@@ -1,5 +1,5 @@
 import { type Advice, childController, etcdctl, printable } from '../../../base/index.ts';
-import { counted } from '../../../base/plural.ts';
+import { counted } from '../../../base/text/plural.ts';
 import type { WatchSpec } from '../../../client/index.ts';
 import { decoderForAny } from '../../../ecosystem/kubernetes/index.ts';
 import { describeWrite } from '../../../operations/write-counts/index.ts';

@@ -1,5 +1,5 @@
 /** The report of `doctor` as metrics. */
-import { groupBy } from '../../../base/group-by.ts';
+import { groupBy } from '../../../base/collections/group-by.ts';
 import type { DoctorReport } from '../../../operations/doctor/report.ts';
 import type { Gauge, MetricFinding, ReportMetrics } from '../../printers/report.ts';
 

@@ -1,6 +1,6 @@
 /** The report of `doctor` in each output format. */
 import { printable } from '../../../base/index.ts';
-import { withoutPasswords } from '../../../base/passwords.ts';
+import { withoutPasswords } from '../../../base/text/passwords.ts';
 import type { DoctorReport } from '../../../operations/doctor/report.ts';
 import type { Paint } from '../../printers/options.ts';
 import type { Report, View } from '../../printers/report.ts';

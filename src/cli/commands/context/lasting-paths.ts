@@ -1,6 +1,6 @@
 import { delimiter } from 'node:path';
 import { hint, printable } from '../../../base/index.ts';
-import { HIDDEN_CONTENT } from '../../../base/key-text.ts';
+import { HIDDEN_CONTENT } from '../../../base/text/key-text.ts';
 import { type Connection, fileFlags } from '../../connection/index.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { isPipe } from '../../process/pipes.ts';

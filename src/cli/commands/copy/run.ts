@@ -1,5 +1,5 @@
 import { hint, type Message, printable, type ShellCommand, type Warning, warning } from '../../../base/index.ts';
-import { plural } from '../../../base/plural.ts';
+import { plural } from '../../../base/text/plural.ts';
 import { Spool } from '../../../base/files/spool.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import {

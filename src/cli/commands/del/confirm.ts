@@ -1,5 +1,5 @@
 import { equalBytes, type KeyRange, prefixRange, quote } from '../../../base/index.ts';
-import { counted } from '../../../base/plural.ts';
+import { counted } from '../../../base/text/plural.ts';
 import { failedWith } from '../../../client/index.ts';
 import { confirm } from '../../io/confirm.ts';
 import type { Context } from '../../program/context.ts';

@@ -33,7 +33,7 @@ import { withUpgrade } from '../../command-parts/upgrade/report.ts';
 import { upgradeTarget, upgradeToFlag } from '../../command-parts/upgrade/target.ts';
 import { doctorReport } from '../../command-parts/doctor/report.ts';
 import type { ScreenOptions } from '../../command-parts/doctor/screen/index.ts';
-import { withoutPasswords } from '../../../base/passwords.ts';
+import { withoutPasswords } from '../../../base/text/passwords.ts';
 import { withObjectCounts } from '../../command-parts/values/object-counts.ts';
 import { connectionError, namesCause } from './connection-error.ts';
 import { givenRecords } from './given-log.ts';

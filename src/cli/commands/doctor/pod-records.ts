@@ -1,5 +1,5 @@
 /** Reads the logs and the status of etcd's pods through kubectl. Loaded only with `--kube-pod`. */
-import type { JsonObject } from '../../../base/parse-json.ts';
+import type { JsonObject } from '../../../base/text/parse-json.ts';
 import { kubectl as kubectlCommand } from '../../../base/index.ts';
 import { objectAt, objectsAt, textAt } from '../../../ecosystem/kubernetes/fields.ts';
 import type { MemberRecords, StopReason, SupervisedRun, SupervisorRecords } from '../../../host/machine/facts/index.ts';

@@ -1,6 +1,6 @@
 /** Decisions about a value as the text of a file. */
 import { rawText, utf8DecodeStrict, withoutByteOrderMark } from '../../../base/index.ts';
-import { parseJson } from '../../../base/parse-json.ts';
+import { parseJson } from '../../../base/text/parse-json.ts';
 
 /** Control characters that text files do not have. Tabs, line breaks, form feeds and escapes occur in text. */
 // oxlint-disable-next-line no-control-regex -- the control characters are what is searched for

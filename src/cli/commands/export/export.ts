@@ -1,4 +1,4 @@
-import { counted } from '../../../base/plural.ts';
+import { counted } from '../../../base/text/plural.ts';
 import { exportKeys, exportMapping, type ExportOptions } from '../../../operations/export-import/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';

@@ -1,6 +1,6 @@
 /** Prints a history in the selected format, with its notes and hints. */
 import { advice, attempt, etcdutl, hint, NO_BYTES, printable, utf8Decode } from '../../../base/index.ts';
-import type { List } from '../../../base/list.ts';
+import type { List } from '../../../base/collections/list.ts';
 import { type Decoder, decoderFor, isKubernetes } from '../../../ecosystem/kubernetes/index.ts';
 import type { Event, KeyValue } from '../../../protocol/wire/index.ts';
 import { managerOf } from '../../printers/decoded/changes.ts';

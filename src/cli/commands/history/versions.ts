@@ -1,6 +1,6 @@
 /** The versions of a history as text. */
 import { printable, utf8Encode } from '../../../base/index.ts';
-import type { List } from '../../../base/list.ts';
+import type { List } from '../../../base/collections/list.ts';
 import type { Decoder } from '../../../ecosystem/kubernetes/index.ts';
 import type { KeyValue } from '../../../protocol/wire/index.ts';
 import { hiddenChanges, valueLines } from '../../printers/decoded/changes.ts';

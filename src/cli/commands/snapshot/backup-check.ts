@@ -1,6 +1,6 @@
 /** The report on several backup files or folders. */
 import { basename } from 'node:path';
-import { DAY_MS } from '../../../base/day.ts';
+import { DAY_MS } from '../../../base/time/units.ts';
 import { formatSize, printable, rawTextBytes } from '../../../base/index.ts';
 import type { BackupCheck, CheckedBackup } from '../../../operations/backup/check/index.ts';
 import { type JsonColumn, type Report, rowShape, tableOf, type View, writeFields } from '../../printers/report.ts';

@@ -1,7 +1,7 @@
 import { nodeFiles } from '../../../base/files/node-files.ts';
 import { hint, warning } from '../../../base/advice/message.ts';
 import { attempt, etcdutl, type FileSystem, formatSize, isError, printable } from '../../../base/index.ts';
-import { counted } from '../../../base/plural.ts';
+import { counted } from '../../../base/text/plural.ts';
 import { findMember } from '../../../offline/rescue/open-keys.ts';
 import { BboltError } from '../../../offline/snapshot/errors.ts';
 import type { Verification } from '../../../offline/snapshot/index.ts';

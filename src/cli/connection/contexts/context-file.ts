@@ -1,12 +1,12 @@
 import { basename, dirname, resolve } from 'node:path';
-import { type JsonObject, type JsonValue, parseJson } from '../../../base/parse-json.ts';
+import { type JsonObject, type JsonValue, parseJson } from '../../../base/text/parse-json.ts';
 import { formatJson } from '../../../base/go/json.ts';
 import { advice, decodeSavedText, etcdctl, hint, messageOf, type Warning, warning } from '../../../base/index.ts';
 import { withoutPassword } from '../../../base/etcd/endpoint-passwords.ts';
 import { expandHome } from '../environment.ts';
 import { type CliError, commandError } from '../../errors/errors.ts';
 import { flagName, parseCsvLine } from '../../flags/index.ts';
-import { nearestFlag } from '../../../base/suggest.ts';
+import { nearestFlag } from '../../../base/text/suggest.ts';
 import {
   type Connection,
   connectionFlags,

@@ -1,5 +1,5 @@
 import { askedFlags, hint } from '../../../base/index.ts';
-import type { JsonObject } from '../../../base/parse-json.ts';
+import type { JsonObject } from '../../../base/text/parse-json.ts';
 import { objectsAt } from '../../../ecosystem/kubernetes/fields.ts';
 import type { Io } from '../../io/io.ts';
 import { KubectlError, routeError } from './errors.ts';

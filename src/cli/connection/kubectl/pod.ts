@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../../base/parse-json.ts';
+import type { JsonObject } from '../../../base/text/parse-json.ts';
 import { nameOf, objectsAt, textAt, valueAt } from '../../../ecosystem/kubernetes/fields.ts';
 import { etcdContainerOf } from '../../../host/machine/pods/container.ts';
 import { routeError } from './errors.ts';

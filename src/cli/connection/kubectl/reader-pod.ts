@@ -1,7 +1,7 @@
 /** Reads files of a node through a short-lived pod, for etcd images that have no program to read them. */
 import { randomBytes } from 'node:crypto';
 
-import type { JsonObject } from '../../../base/parse-json.ts';
+import type { JsonObject } from '../../../base/text/parse-json.ts';
 import { hint, messageOf, printable, sleep } from '../../../base/index.ts';
 import { objectsAt, textAt } from '../../../ecosystem/kubernetes/fields.ts';
 import { readFromPod } from './certificates.ts';

@@ -1,6 +1,6 @@
 import { variableName } from '../environment.ts';
 import { flagName, type FlagSpec } from '../../flags/index.ts';
-import { editDistance } from '../../../base/suggest.ts';
+import { editDistance } from '../../../base/text/suggest.ts';
 import { globalFlags } from '../globals.ts';
 import {
   type Connection,

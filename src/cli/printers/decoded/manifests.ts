@@ -1,6 +1,6 @@
 /** A manifest becomes text as soon as it is built, because many decoded objects would not fit in memory. */
 import { formatJson } from '../../../base/go/json.ts';
-import type { JsonObject } from '../../../base/parse-json.ts';
+import type { JsonObject } from '../../../base/text/parse-json.ts';
 import { collectGarbage } from '../../../base/process/garbage.ts';
 import type { Writer } from '../options.ts';
 import { yamlText } from './yaml-text.ts';

@@ -1,5 +1,5 @@
 /** The short table of `endpoint status` for a person, because all sixteen columns do not fit a terminal. */
-import { groupBy } from '../../../base/group-by.ts';
+import { groupBy } from '../../../base/collections/group-by.ts';
 import { printable } from '../../../base/index.ts';
 import { hasReason } from '../../../client/index.ts';
 import { answered, type EndpointStatus } from '../endpoints.ts';

@@ -1,7 +1,7 @@
 /** What a user may have meant by an unknown command or flag: first by meaning, then by spelling. */
 import { aliasOf, type CommandNode } from '../command-node.ts';
 import { flagName, type FlagSpecs } from '../../flags/index.ts';
-import { nearestFlag, suggest } from '../../../base/suggest.ts';
+import { nearestFlag, suggest } from '../../../base/text/suggest.ts';
 
 /**
  * Maps words that users try as a command to the commands that do that task. Each tool suggests only its own commands.

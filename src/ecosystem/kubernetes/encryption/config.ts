@@ -1,7 +1,7 @@
 import { createSecretKey, type KeyObject } from 'node:crypto';
 import { decodeSavedText, messageOf, quote, TextError } from '../../../base/index.ts';
 import { isObject } from '../../../base/is-object.ts';
-import { checkExpansion, exceededYamlLimit, yamlLimits } from '../../../base/yaml-limits.ts';
+import { checkExpansion, exceededYamlLimit, yamlLimits } from '../../../base/input/yaml-limits.ts';
 
 /** A key of the API server's EncryptionConfiguration. */
 export interface EncryptionKey {

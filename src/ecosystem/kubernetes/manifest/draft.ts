@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../../base/parse-json.ts';
+import type { JsonObject } from '../../../base/text/parse-json.ts';
 import { objectAt, objectsAt, remove, valueAt } from '../fields.ts';
 import type { Target } from './target.ts';
 

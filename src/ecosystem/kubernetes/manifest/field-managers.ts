@@ -5,7 +5,7 @@
  * the API server assigns all fields to whoever creates the object. A patch therefore restores them after the object has
  * been created.
  */
-import type { JsonObject } from '../../../base/parse-json.ts';
+import type { JsonObject } from '../../../base/text/parse-json.ts';
 import { formatJson } from '../../../base/go/json.ts';
 import { shellQuote } from '../../../base/index.ts';
 import { nameOf, objectsAt, textAt, valueAt } from '../fields.ts';

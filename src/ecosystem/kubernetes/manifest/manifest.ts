@@ -1,5 +1,5 @@
 import { isObject } from '../../../base/is-object.ts';
-import type { JsonObject, JsonValue } from '../../../base/parse-json.ts';
+import type { JsonObject, JsonValue } from '../../../base/text/parse-json.ts';
 import { formatJson } from '../../../base/go/json.ts';
 import { groupKindOf, objectAt, objectsAt, remove, textAt, textsAt } from '../fields.ts';
 import { releaseText } from '../release.ts';

@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../../base/parse-json.ts';
+import type { JsonObject } from '../../../base/text/parse-json.ts';
 import { groupKindOf, nameOf, objectAt, objectsAt, textAt, valueAt } from '../fields.ts';
 import type { KubernetesRelease } from '../release.ts';
 import { isApplied } from './field-managers.ts';

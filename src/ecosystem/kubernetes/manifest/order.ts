@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../../base/parse-json.ts';
+import type { JsonObject } from '../../../base/text/parse-json.ts';
 import { groupKindOf } from '../fields.ts';
 
 const otherKinds = '*';

@@ -1,4 +1,4 @@
-import { type JsonObject, type JsonValue, parseJson } from '../../../base/parse-json.ts';
+import { type JsonObject, type JsonValue, parseJson } from '../../../base/text/parse-json.ts';
 import { formatJson } from '../../../base/go/json.ts';
 import { attempt } from '../../../base/index.ts';
 import { numberOf } from '../../../base/number-of.ts';

@@ -1,5 +1,5 @@
 /** The kinds whose v1 has other fields or stricter rules than their v1beta1. */
-import type { JsonObject } from '../../../base/parse-json.ts';
+import type { JsonObject } from '../../../base/text/parse-json.ts';
 import { groupKindOf, nameOf, objectAt, objectsAt, remove, textAt, valueAt } from '../fields.ts';
 
 /** Returns the reason why v1 would reject an object of v1beta1, or give it another meaning. */

@@ -1,6 +1,6 @@
 /** The kinds and fields that the cluster accepts for which a manifest is made. */
 import { isObject } from '../../../base/is-object.ts';
-import type { JsonObject, JsonValue } from '../../../base/parse-json.ts';
+import type { JsonObject, JsonValue } from '../../../base/text/parse-json.ts';
 import { remove, textAt } from '../fields.ts';
 import type { KubernetesRelease } from '../release.ts';
 import type { Field, MessageType, Releases } from '../schema.ts';

@@ -2,7 +2,7 @@
  * Converts objects to an API version that the API server serves. It stores some kinds in a version that clients cannot
  * use.
  */
-import type { JsonObject } from '../../../base/parse-json.ts';
+import type { JsonObject } from '../../../base/text/parse-json.ts';
 import { objectAt, objectsAt, textAt, valueAt } from '../fields.ts';
 import { type KubernetesRelease, releaseHas, releaseText } from '../release.ts';
 import type { Draft } from './draft.ts';

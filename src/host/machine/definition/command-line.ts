@@ -1,5 +1,5 @@
 import { checkLimit, inputLimits } from '../../../base/index.ts';
-import { pushAll } from '../../../base/long-lists.ts';
+import { pushAll } from '../../../base/collections/long-lists.ts';
 import { posix } from 'node:path';
 import { forEachChild, parse, type SyntaxNode } from 'unbash';
 import { Expander, Scope, splitAssignment } from '../../../ecosystem/shell/index.ts';

@@ -1,6 +1,6 @@
 import { FAILSAFE_SCHEMA, loadAll, Type, YAMLException } from 'js-yaml';
 import { TextError } from '../../../base/index.ts';
-import { checkExpansion, exceededYamlLimit, yamlLimits } from '../../../base/yaml-limits.ts';
+import { checkExpansion, exceededYamlLimit, yamlLimits } from '../../../base/input/yaml-limits.ts';
 import { type Mapping, mappingOf } from './mapping.ts';
 
 /** Every scalar stays text, so that numbers keep their digits. */

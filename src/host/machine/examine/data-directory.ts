@@ -4,7 +4,7 @@ import { basename, dirname, join, relative } from 'node:path';
 import { staleDefragCopy } from '../../../base/etcd/stale-defrag-copy.ts';
 import { volumeOf } from '../../../base/files/volume.ts';
 import { nodeFiles } from '../../../base/files/node-files.ts';
-import { groupBy } from '../../../base/group-by.ts';
+import { groupBy } from '../../../base/collections/group-by.ts';
 import { attempt, FileError, messageOf } from '../../../base/index.ts';
 import {
   dataDirPaths,

@@ -6,7 +6,7 @@ import { everyFlag, findFlag, OBSOLETE_FLAGS } from '../../../server/process/fla
 import { REMOVED_FLAGS } from '../../../ecosystem/upgrade/index.ts';
 import type { MemberDefinition } from '../definition/definition.ts';
 import { exists } from '../files/node-root.ts';
-import { editDistance, nearestFlag } from '../../../base/suggest.ts';
+import { editDistance, nearestFlag } from '../../../base/text/suggest.ts';
 
 const KNOWN = [...Array.from(everyFlag(), ({ name }) => name), ...REMOVED_FLAGS, 'config-file', 'version', 'help', 'h'];
 

@@ -1,7 +1,7 @@
 /** Asks systemd and its journal about the units of a node. */
 import { join } from 'node:path';
 import { isObject } from '../../../base/is-object.ts';
-import type { JsonObject } from '../../../base/parse-json.ts';
+import type { JsonObject } from '../../../base/text/parse-json.ts';
 import { attempt } from '../../../base/index.ts';
 import { textAt } from '../../../ecosystem/kubernetes/fields.ts';
 import { below, hasFile, namesIn } from '../files/node-root.ts';

@@ -2,7 +2,7 @@
 import { formatJson } from '../../../base/go/json.ts';
 import { utf8Decode, utf8Encode } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
-import { type JsonObject, type JsonValue, parseJson } from '../../../base/parse-json.ts';
+import { type JsonObject, type JsonValue, parseJson } from '../../../base/text/parse-json.ts';
 import { type MemberRecord, v2Node } from '../../../storage/schema/index.ts';
 import { type Snapshot, type SnapshotMark, WalError } from '../../../storage/wal/index.ts';
 import { memberStoreJson } from '../../snapshot/index.ts';

@@ -4,7 +4,7 @@
  * back. The test needs neither the revisions of entries nor an earlier state, so it also works on a partial log and on
  * transactions.
  */
-import { groupBy } from '../../../base/group-by.ts';
+import { groupBy } from '../../../base/collections/group-by.ts';
 import { equalBytes, latin1 } from '../../../base/index.ts';
 import type { Compare, PutRequest, RequestOp, TxnRequest } from '../../../protocol/wire/index.ts';
 import { max } from '../ranges.ts';

@@ -3,7 +3,7 @@
  * etcd, and starts at an index that older releases do not keep up to date.
  */
 import { maxUint64 } from '../../../base/index.ts';
-import { pushAll } from '../../../base/long-lists.ts';
+import { pushAll } from '../../../base/collections/long-lists.ts';
 import { EtcdError, etcdErrors } from '../../../protocol/wire/etcd-error.ts';
 import { AlarmType } from '../../../protocol/wire/index.ts';
 import type { OfflineMember } from '../../../server/member/offline.ts';

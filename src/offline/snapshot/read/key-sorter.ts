@@ -1,4 +1,4 @@
-import { mergeRuns } from '../../../base/merge-runs.ts';
+import { mergeRuns } from '../../../base/collections/merge-runs.ts';
 import type { Spool } from '../../../base/files/spool.ts';
 import type { RevisionKey } from '../../../storage/schema/index.ts';
 

@@ -1,4 +1,4 @@
-import { parseJson } from '../../../base/parse-json.ts';
+import { parseJson } from '../../../base/text/parse-json.ts';
 import { bugBehind } from '../../../base/bugs.ts';
 import { asBuffer, equalBytes, isError, messageOf } from '../../../base/index.ts';
 import {

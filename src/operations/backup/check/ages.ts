@@ -1,6 +1,6 @@
 /** Decides when the data of each backup was saved. */
 import { join, resolve, sep } from 'node:path';
-import { groupBy } from '../../../base/group-by.ts';
+import { groupBy } from '../../../base/collections/group-by.ts';
 import { canCountersFollow, isMemberDatabase } from '../../../offline/snapshot/index.ts';
 import { withoutOrderOfCopying } from './copy-order.ts';
 import { EARLIEST_MS } from './dates.ts';

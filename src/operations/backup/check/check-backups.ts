@@ -3,9 +3,9 @@
  * recent.
  */
 import { basename, dirname } from 'node:path';
-import { groupBy } from '../../../base/group-by.ts';
+import { groupBy } from '../../../base/collections/group-by.ts';
 import { statIfPermitted } from '../../../base/index.ts';
-import { pushAll } from '../../../base/long-lists.ts';
+import { pushAll } from '../../../base/collections/long-lists.ts';
 import { localDisk } from '../disk.ts';
 import { isNamedItself, withAges } from './ages.ts';
 import { checksumPathsOf, compareChecksums, namesChecksumFile } from './checksums.ts';

@@ -1,7 +1,7 @@
 /** Sorts the backups of one folder by the cluster that they come from, so that each cluster is judged on its own. */
 import { dirname } from 'node:path';
-import { groupBy } from '../../../base/group-by.ts';
-import { pushAll } from '../../../base/long-lists.ts';
+import { groupBy } from '../../../base/collections/group-by.ts';
+import { pushAll } from '../../../base/collections/long-lists.ts';
 import { isDirectory } from './ages.ts';
 import { WRITING_MS } from './dates.ts';
 import { COPY_WINDOW_MS, gapMsOf, type Lineages, type Relation } from './lineages.ts';

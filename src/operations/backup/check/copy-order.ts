@@ -2,7 +2,7 @@
  * Corrects the times of backups whose mtimes only show when they were copied. The zone of a name is often unknown, so
  * the time of a copy can fit several names of a job, and the order of copying would then decide which is the newest.
  */
-import { groupBy } from '../../../base/group-by.ts';
+import { groupBy } from '../../../base/collections/group-by.ts';
 import { WRITING_MS } from './dates.ts';
 import { COPY_WINDOW_MS, gapMsOf } from './lineages.ts';
 import type { NameTime } from './name-times.ts';

@@ -2,7 +2,7 @@
  * Finds the date in a file name, and lists all its possible interpretations ("readings"). `name-times.ts` chooses among
  * them.
  */
-import { DAY_MS } from '../../../base/day.ts';
+import { DAY_MS } from '../../../base/time/units.ts';
 import { OFFSETS, offsetsInPath, offsetsOf, ZONE, zoneText } from './zones.ts';
 
 /** What a name says about the time of a backup. */

@@ -2,8 +2,8 @@
  * Reads the times in the names of a folder's backups. Names of the same form are read together, to decide whether an
  * ambiguous date such as 05-06 is in May or in June.
  */
-import { DAY_MS } from '../../../base/day.ts';
-import { groupBy } from '../../../base/group-by.ts';
+import { DAY_MS } from '../../../base/time/units.ts';
+import { groupBy } from '../../../base/collections/group-by.ts';
 import { findDate, type Reading, type Times, WRITING_MS } from './dates.ts';
 import { formOf } from './names.ts';
 

@@ -1,9 +1,9 @@
 /** Judges the backups of one path as a series: does a restore of the newest backup give recent data? */
 import { basename } from 'node:path';
-import { DAY_MS } from '../../../base/day.ts';
-import { groupBy } from '../../../base/group-by.ts';
+import { DAY_MS } from '../../../base/time/units.ts';
+import { groupBy } from '../../../base/collections/group-by.ts';
 import { formatMs, messageOf } from '../../../base/index.ts';
-import { pushAll } from '../../../base/long-lists.ts';
+import { pushAll } from '../../../base/collections/long-lists.ts';
 import { splitIntoClusters } from './clusters.ts';
 import { compareWithEarlier, findStalledRevision } from './compare.ts';
 import { WRITING_MS } from './dates.ts';

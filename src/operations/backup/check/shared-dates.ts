@@ -3,8 +3,8 @@
  * was built on that day. The backups of one day, such as those of three members, share a date too. So the backups must
  * show that they were made at other times.
  */
-import { DAY_MS } from '../../../base/day.ts';
-import { groupBy } from '../../../base/group-by.ts';
+import { DAY_MS } from '../../../base/time/units.ts';
+import { groupBy } from '../../../base/collections/group-by.ts';
 import { findDate, type NamedDate } from './dates.ts';
 import { COPY_WINDOW_MS } from './lineages.ts';
 import type { NamedFile } from './name-times.ts';

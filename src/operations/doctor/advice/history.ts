@@ -1,5 +1,5 @@
 /** Tells what has happened to a member before: how its runs ended, and its stalls, alarms and rejections. */
-import { groupBy } from '../../../base/group-by.ts';
+import { groupBy } from '../../../base/collections/group-by.ts';
 import { type LogEvent, type Position, ruleOf } from '../../../host/etcd-log/index.ts';
 import type { Observation } from '../checks/observation.ts';
 import type { History } from '../evidence/histories.ts';

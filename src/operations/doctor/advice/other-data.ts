@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { chain } from '../../../base/advice/printed-chain.ts';
 import { timeInName } from '../../../base/files/time-in-name.ts';
 import { etcdctl, etcdctlAt, formatSize, printable, shell, systemCommand } from '../../../base/index.ts';
-import { plural } from '../../../base/plural.ts';
+import { plural } from '../../../base/text/plural.ts';
 import { givenValueOf, type LocalNode, type OtherStore, valueOf } from '../../../host/machine/facts/index.ts';
 import { supports } from '../../../protocol/wire/releases.ts';
 import type { Facts } from '../evidence/facts.ts';

@@ -1,5 +1,5 @@
 /** The sentences about a restart loop: when etcd has ended, why, and how far the records show that. */
-import { roughDuration } from '../../../base/rough-duration.ts';
+import { roughDuration } from '../../../base/time/rough-duration.ts';
 import type { Detections } from '../cause.ts';
 import type { History } from '../evidence/histories.ts';
 import { endTimeOf, type PastRun } from '../evidence/past-runs.ts';

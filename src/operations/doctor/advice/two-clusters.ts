@@ -1,7 +1,7 @@
 /** What the operator gets if two sides may each have writes of their own. `help recovery` has the steps after that. */
 import { etcdctl, etcdctlAt, etcdutl, printable, type ShellCommand } from '../../../base/index.ts';
 import { withoutScheme } from '../../../base/etcd/member-urls.ts';
-import { counted } from '../../../base/plural.ts';
+import { counted } from '../../../base/text/plural.ts';
 import { MAX_LISTED_KEYS } from '../../growth/index.ts';
 import type { Side } from '../evidence/risk.ts';
 import { bare, command, type Fix, joined, phrase } from '../fix.ts';

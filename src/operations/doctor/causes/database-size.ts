@@ -1,6 +1,6 @@
 /** Databases that approach their quota, and why they grow. */
 import { etcdctl, formatSize } from '../../../base/index.ts';
-import { counted } from '../../../base/plural.ts';
+import { counted } from '../../../base/text/plural.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import { compactionFix, writerFix, writerText } from '../../growth/index.ts';
 import { defragFix, fixForFullKeys, keysFix, largerQuotaFix, nospaceFix } from '../advice/quota.ts';

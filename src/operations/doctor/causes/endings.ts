@@ -1,6 +1,6 @@
 /** The causes that end etcd from outside, or keep it from being started. etcd's own log says little about them. */
 import { formatSize } from '../../../base/index.ts';
-import { roughDuration } from '../../../base/rough-duration.ts';
+import { roughDuration } from '../../../base/time/rough-duration.ts';
 import { isLoopback, urlOf } from '../../../base/etcd/member-urls.ts';
 import { endFix, endText, thenStart } from '../advice/endings.ts';
 import {

@@ -1,6 +1,6 @@
 /** Leases, watchers and connections that pile up in a member. */
 import { etcdctl, formatMs } from '../../../base/index.ts';
-import { counted } from '../../../base/plural.ts';
+import { counted } from '../../../base/text/plural.ts';
 import { addressOf } from '../../../base/etcd/member-urls.ts';
 import type { Sample } from '../../../client/inspect/index.ts';
 import { RESTART_LEADER } from '../advice/reach.ts';

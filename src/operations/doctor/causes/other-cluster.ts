@@ -1,7 +1,7 @@
 /** Members that belong to another cluster than the other members. etcd logs "cluster ID mismatch". */
 import { etcdctl } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
-import { plural } from '../../../base/plural.ts';
+import { plural } from '../../../base/text/plural.ts';
 import { wayBack } from '../../../ecosystem/distributions/index.ts';
 import { type ClusterList, initialCluster } from '../../../host/machine/facts/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';

@@ -1,6 +1,6 @@
 /** Slow disks, slow networks, and the load that makes requests slow. */
 import { etcdctl, formatMs, formatSize, printable } from '../../../base/index.ts';
-import { counted } from '../../../base/plural.ts';
+import { counted } from '../../../base/text/plural.ts';
 import { DISK_PARTS, FIND_STALLS, stallsText } from '../advice/stalls.ts';
 import { type Detections, forEach, warning, when } from '../cause.ts';
 import { disks, type Latency, roundTrips } from '../evidence/latency.ts';

@@ -1,6 +1,6 @@
 /** The figures and gaps of the checks that read certificates, the node's files, and Kubernetes' objects. */
 import { formatId } from '../../../base/etcd/member-ids.ts';
-import { counted } from '../../../base/plural.ts';
+import { counted } from '../../../base/text/plural.ts';
 import { ClientError } from '../../../client/index.ts';
 import { registryRoots } from '../../../ecosystem/kubernetes/index.ts';
 import { folderDoubt } from '../../../host/machine/facts/index.ts';

@@ -1,5 +1,5 @@
 /** What the check `log` has read, and where it has found no log. */
-import { counted } from '../../../base/plural.ts';
+import { counted } from '../../../base/text/plural.ts';
 import { historyOf } from '../advice/history.ts';
 import { ownLogAdvice } from '../advice/log-places.ts';
 import { quoted } from '../advice/logged.ts';

@@ -1,5 +1,5 @@
 /** Compares the hashes of the members' data at the latest revision that all of them have. */
-import { groupBy } from '../../../base/group-by.ts';
+import { groupBy } from '../../../base/collections/group-by.ts';
 import { sleep } from '../../../base/index.ts';
 import { hasReason } from '../../../client/index.ts';
 import { followsLeader } from '../../cluster/index.ts';

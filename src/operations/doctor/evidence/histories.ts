@@ -1,5 +1,5 @@
 /** For each member whose log or supervisor was read: how its runs ended, and whether it runs now. */
-import { DAY_MS } from '../../../base/day.ts';
+import { DAY_MS } from '../../../base/time/units.ts';
 import { followsLeader } from '../../cluster/index.ts';
 import type { MemberLog } from '../../../host/etcd-log/index.ts';
 import { derived, type Facts } from './facts.ts';

@@ -2,7 +2,7 @@
 import { isIP } from 'node:net';
 import { formatId } from '../../../base/etcd/member-ids.ts';
 import { addressOf, hostOf, isLoopback } from '../../../base/etcd/member-urls.ts';
-import { groupBy } from '../../../base/group-by.ts';
+import { groupBy } from '../../../base/collections/group-by.ts';
 import { followsLeader } from '../../cluster/index.ts';
 import {
   type Assessment,

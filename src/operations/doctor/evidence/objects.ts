@@ -1,5 +1,5 @@
 /** Reads all objects of Kubernetes' API server once, at one revision, and keeps only what the findings need. */
-import type { JsonObject } from '../../../base/parse-json.ts';
+import type { JsonObject } from '../../../base/text/parse-json.ts';
 import { prefixRange, rawText, utf8Encode } from '../../../base/index.ts';
 import { ClientError } from '../../../client/index.ts';
 import { eachKey, readPages } from '../../../client/pages/pages.ts';

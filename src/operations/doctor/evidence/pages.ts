@@ -1,5 +1,5 @@
 /** Reads the HTTP pages that a member serves beside gRPC. */
-import { type JsonValue, parseJson } from '../../../base/parse-json.ts';
+import { type JsonValue, parseJson } from '../../../base/text/parse-json.ts';
 import { attempt } from '../../../base/index.ts';
 import type { MetricsDependencies } from '../../cluster/index.ts';
 import type { MemberMetrics } from './metrics.ts';

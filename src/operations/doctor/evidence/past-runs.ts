@@ -1,5 +1,5 @@
 /** The list of a member's runs. It combines etcd's log with its supervisor's records, wherever they were read. */
-import { groupBy } from '../../../base/group-by.ts';
+import { groupBy } from '../../../base/collections/group-by.ts';
 import type { SupervisedRun, SupervisorRecords } from '../../../host/machine/facts/index.ts';
 import type { Position, Run, SupervisedEnd } from '../../../host/etcd-log/index.ts';
 

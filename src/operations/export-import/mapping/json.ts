@@ -2,7 +2,7 @@
  * Reads a JSON object, and keeps the text of its numbers and the order of its members. It also accepts what people add
  * by hand where that has only one meaning: comments, trailing commas, single quotes and words without quotes.
  */
-import { closingQuote } from '../../../base/closing-quote.ts';
+import { closingQuote } from '../../../base/text/closing-quote.ts';
 import { duplicateKey, END, JSON_NUMBER, MappingError, type Part, type Warn } from './parts.ts';
 
 const LITERAL = new RegExp(String.raw`(?:${JSON_NUMBER}|[Tt]rue|[Ff]alse|null)(?=[\s,\]}"]|/[/*]|$)`, 'y');

@@ -79,7 +79,7 @@ const EMPTY_IS_OFF = hint`a program may read that text as "off". For Traefik, wr
 const AS_YAML = 'correct that line. If the file is meant as YAML, name it *.yaml, or pipe it with a first line ---';
 
 async function readText(input: AsyncIterable<Uint8Array>): Promise<string> {
-  const bytes = await readLimited(input, inputLimits.testData);
+  const bytes = await readLimited(input, inputLimits.mapping);
   const text = utf8DecodeStrict(bytes);
   if (text !== undefined) return text;
   const lenient = Buffer.from(bytes).toString();

@@ -1,6 +1,6 @@
 import { loadAll, YAMLException } from 'js-yaml';
 import { inputLimits } from '../../../base/index.ts';
-import { checkExpansion, exceededYamlLimit, yamlLimits } from '../../../base/yaml-limits.ts';
+import { checkExpansion, exceededYamlLimit, yamlLimits } from '../../../base/input/yaml-limits.ts';
 import { duplicateKey, END, MappingError, type Part, type Warn } from './parts.ts';
 import { YamlChecks } from './yaml-checks.ts';
 import { parseSections } from './yaml-sections.ts';
@@ -21,7 +21,7 @@ export function* yamlParts(text: string, onWarning: Warn): Generator<Part, undef
   for (const { parsed, beginsInList, endsInList } of sections) {
     const { checks, root } = parsed;
     if (root === undefined) throw new MappingError(undefined, 'it has only comments');
-    if (checks.hasAliases) checkExpansion(root, undefined, inputLimits.testData.maxBytes);
+    if (checks.hasAliases) checkExpansion(root, undefined, inputLimits.mapping.maxBytes);
     for (const [at, name] of checks.namesOf(root).entries()) {
       const isResumed = beginsInList && at === 0;
       if (names.has(name) && !isResumed) throw duplicateKey(undefined, name);

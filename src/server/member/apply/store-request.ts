@@ -1,5 +1,5 @@
 import { isObject } from '../../../base/is-object.ts';
-import { type JsonValue, parseJson } from '../../../base/parse-json.ts';
+import { type JsonValue, parseJson } from '../../../base/text/parse-json.ts';
 import { formatJson } from '../../../base/go/json.ts';
 import { concatBytes, TextError } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';

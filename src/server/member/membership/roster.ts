@@ -1,5 +1,5 @@
 import type { BucketReader, Capture, Journal, Record } from '../../backend/index.ts';
-import { type JsonValue, parseJson } from '../../../base/parse-json.ts';
+import { type JsonValue, parseJson } from '../../../base/text/parse-json.ts';
 import { formatJson } from '../../../base/go/json.ts';
 import { compareBytes, utf8Decode, utf8Encode } from '../../../base/index.ts';
 import type { DowngradeState } from '../cluster-version.ts';

@@ -1,5 +1,5 @@
 /** Reads etcd's v2 store from the data of a .snap file. */
-import { type JsonValue, parseJson } from '../../../base/parse-json.ts';
+import { type JsonValue, parseJson } from '../../../base/text/parse-json.ts';
 import { utf8Decode } from '../../../base/index.ts';
 import type { ConfChangeV1 } from '../../raft/index.ts';
 import { decodeMemberRecord } from '../../../storage/schema/index.ts';

@@ -1,4 +1,4 @@
-import { partitionPoint } from '../../../base/partition-point.ts';
+import { partitionPoint } from '../../../base/collections/partition-point.ts';
 import type { Record } from '../../backend/index.ts';
 import { type Place, Segment, SEGMENT_RECORDS } from './segment.ts';
 import { keyValueSize, type PutFields, writeKeyValue } from '../../../storage/schema/index.ts';

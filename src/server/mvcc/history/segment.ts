@@ -1,4 +1,4 @@
-import { partitionPoint } from '../../../base/partition-point.ts';
+import { partitionPoint } from '../../../base/collections/partition-point.ts';
 import { crc32cRange } from '../../../base/crc32c.ts';
 import { encodeRevisionKey, writeRevisionKey } from '../../../storage/schema/index.ts';
 

@@ -1,6 +1,6 @@
 import { load } from 'js-yaml';
 import { type LogEvent, messageOf, quote, TextError } from '../../../base/index.ts';
-import { checkExpansion, exceededYamlLimit, yamlLimits } from '../../../base/yaml-limits.ts';
+import { checkExpansion, exceededYamlLimit, yamlLimits } from '../../../base/input/yaml-limits.ts';
 import { checkValue } from './check-value.ts';
 import type { Flag } from './flag.ts';
 import { findFlag } from './table.ts';

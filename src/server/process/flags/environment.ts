@@ -1,5 +1,5 @@
 import { type LogEvent, quote, TextError } from '../../../base/index.ts';
-import { withoutKeyText } from '../../../base/key-text.ts';
+import { withoutKeyText } from '../../../base/text/key-text.ts';
 import { checkValue } from './check-value.ts';
 import { environmentName, everyFlag } from './table.ts';
 

@@ -1,5 +1,5 @@
 import { assert, parseBool, parseDuration, parseInt64, parseUint64 } from '../../../base/index.ts';
-import { withoutKeyText } from '../../../base/key-text.ts';
+import { withoutKeyText } from '../../../base/text/key-text.ts';
 import { parsePeerUrls } from '../../../base/etcd/peer-urls.ts';
 import { type GateValues, parseGates } from './gates.ts';
 import { replacementFor, withPresentNames } from './former.ts';

@@ -1,5 +1,5 @@
-import { DAY_MS } from '../../../base/day.ts';
-import { parseJson, type JsonValue } from '../../../base/parse-json.ts';
+import { DAY_MS } from '../../../base/time/units.ts';
+import { parseJson, type JsonValue } from '../../../base/text/parse-json.ts';
 import { TextError } from '../../../base/index.ts';
 
 /** How a log file is rotated: the fields of --log-rotation-config-json. */

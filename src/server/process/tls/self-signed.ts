@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
-import { DAY_MS } from '../../../base/day.ts';
+import { DAY_MS } from '../../../base/time/units.ts';
 import { type LogSink, systemClock } from '../../../base/index.ts';
 import { SettingsError } from '../check-settings.ts';
 import { placeOf } from '../listen.ts';

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { AuthStore, openTokenProvider } from '../../../../src/server/auth/index.ts';
 import { systemClock } from '../../../../src/base/index.ts';
-import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
+import { VirtualClock } from '../../../../src/base/time/virtual-clock.ts';
 import { readDatabase } from '../../../../src/server/backend/image.ts';
 import { openDatabase } from '../../../../src/storage/bbolt/index.ts';
 import { Lessor } from '../../../../src/server/lease/index.ts';

@@ -1,5 +1,5 @@
 /** A simulated cluster in which a seed determines the clock, the network, the disks and all random choices. */
-import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
+import { VirtualClock } from '../../../../src/base/time/virtual-clock.ts';
 import { MemberNetwork } from '../../../../src/embed/network/index.ts';
 import { type Random, seededRandom } from '../../../../src/embed/random.ts';
 import type { Member, MemberOptions } from '../../../../src/server/member/index.ts';

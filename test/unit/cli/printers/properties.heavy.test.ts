@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { dump, load } from 'js-yaml';
 import { describe, expect, it } from 'vitest';
 import { unquote } from '../../../../src/base/go/unquote.ts';
-import { parseJson } from '../../../../src/base/parse-json.ts';
+import { parseJson } from '../../../../src/base/text/parse-json.ts';
 import { utf8DecodeStrict } from '../../../../src/base/index.ts';
 import { RangeResponse } from '../../../../src/protocol/wire/gen/rpc/kv.ts';
 import { MemberListResponse } from '../../../../src/protocol/wire/gen/rpc/cluster.ts';

@@ -1,6 +1,6 @@
 import { load } from 'js-yaml';
 import { describe, expect, it } from 'vitest';
-import { List } from '../../../../src/base/list.ts';
+import { List } from '../../../../src/base/collections/list.ts';
 import { formats } from '../../../../src/cli/printers/printer.ts';
 import { Event } from '../../../../src/protocol/wire/gen/rpc/mvcc.ts';
 import { WatchResponse } from '../../../../src/protocol/wire/gen/rpc/watch.ts';

@@ -6,7 +6,7 @@ import {
   parseEncryptionConfig,
 } from '../../../../src/ecosystem/kubernetes/encryption/config.ts';
 import { decryptValue, encryptedBy } from '../../../../src/ecosystem/kubernetes/encryption/decrypt.ts';
-import { parseJson } from '../../../../src/base/parse-json.ts';
+import { parseJson } from '../../../../src/base/text/parse-json.ts';
 
 const key = (first: number, length: number): string =>
   Buffer.from(Array.from({ length }, (_, n) => first + n)).toString('base64');

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import type { JsonObject } from '../../../../src/base/parse-json.ts';
+import type { JsonObject } from '../../../../src/base/text/parse-json.ts';
 import {
   fieldManagerCall,
   fieldManagerScript,

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { type JsonObject, type JsonValue, parseJson } from '../../../../src/base/parse-json.ts';
+import { type JsonObject, type JsonValue, parseJson } from '../../../../src/base/text/parse-json.ts';
 import { formatJson } from '../../../../src/base/go/json.ts';
 import { type DecodedValue, decoderFor } from '../../../../src/ecosystem/kubernetes/index.ts';
 import { skipped } from '../../../support/skipped.ts';

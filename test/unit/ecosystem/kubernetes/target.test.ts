@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { JsonObject } from '../../../../src/base/parse-json.ts';
+import type { JsonObject } from '../../../../src/base/text/parse-json.ts';
 import { loadTarget, manifestOf, releaseOfImage } from '../../../../src/ecosystem/kubernetes/index.ts';
 
 async function manifestFor(release: number | undefined, type: string, rest: JsonObject = {}) {

@@ -1,4 +1,4 @@
-import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
+import { VirtualClock } from '../../../../src/base/time/virtual-clock.ts';
 import { MemberNetwork } from '../../../../src/embed/network/index.ts';
 import { seededRandom } from '../../../../src/embed/random.ts';
 import type { PeerLink, PeerReceiver, PeerService } from '../../../../src/server/member/index.ts';

@@ -3,7 +3,7 @@ import { webcrypto } from 'node:crypto';
 import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import * as x509 from '@peculiar/x509';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import * as limitedInput from '../../../../src/base/limited-input.ts';
+import * as limitedInput from '../../../../src/base/input/read-limited.ts';
 import { suggestLocal } from '../../../../src/cli/connection/local/suggestion.ts';
 import {
   asArgs,

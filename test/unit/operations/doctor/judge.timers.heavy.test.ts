@@ -1,6 +1,6 @@
 /** Judges `doctor --log` on the sequences that the judge has recorded on real etcd, and gives the judge wrong reports. */
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { groupBy } from '../../../../src/base/group-by.ts';
+import { groupBy } from '../../../../src/base/collections/group-by.ts';
 import { runCli } from '../../../support/cli.ts';
 import { OWN_FOLDERS, recordedCheckpoints } from '../../../support/doctor-judge/recorded.ts';
 import { Tally } from '../../../support/doctor-judge/tally.ts';

@@ -1,7 +1,7 @@
 /** Another client writes at the edges of what a run compares: the first key, the last key and the next revision. */
 import { expect, it } from 'vitest';
 import { prefixRange } from '../../../../src/base/index.ts';
-import { List } from '../../../../src/base/list.ts';
+import { List } from '../../../../src/base/collections/list.ts';
 import { deleteSaved } from '../../../../src/operations/key-edits/delete-saved.ts';
 import { type GuardedChange, openStore } from '../../../../src/operations/guarded-writer/index.ts';
 import { writeChanges } from '../../../../src/operations/guarded-writer/run.ts';

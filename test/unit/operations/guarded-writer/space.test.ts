@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { List } from '../../../../src/base/list.ts';
+import { List } from '../../../../src/base/collections/list.ts';
 import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
 import type { ClientError } from '../../../../src/client/index.ts';
 import { createInspector } from '../../../../src/operations/cluster/index.ts';

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { sendInBatches } from '../../../../src/operations/guarded-writer/batches.ts';
-import { List } from '../../../../src/base/list.ts';
+import { List } from '../../../../src/base/collections/list.ts';
 import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
 import { createInspector } from '../../../../src/operations/cluster/index.ts';
 import { type GuardedChange, preflight } from '../../../../src/operations/guarded-writer/index.ts';

@@ -1,6 +1,6 @@
 /** An object that may not come back as it was gets a warning that names it. */
 import { expect, it } from 'vitest';
-import type { JsonObject } from '../../../../src/base/parse-json.ts';
+import type { JsonObject } from '../../../../src/base/text/parse-json.ts';
 import { textAt } from '../../../../src/ecosystem/kubernetes/index.ts';
 import { buildManifests } from '../../../../src/operations/objects/index.ts';
 import type { KeySource } from '../../../../src/operations/source/index.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
+import { VirtualClock } from '../../../../src/base/time/virtual-clock.ts';
 import type { Client } from '../../../../src/client/index.ts';
 import { countSharedLevels } from '../../../../src/operations/usage/first-level.ts';
 import {

@@ -1,6 +1,6 @@
 import { EventEmitter, once } from 'node:events';
 import { describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
+import { VirtualClock } from '../../../../src/base/time/virtual-clock.ts';
 import { CallTimes } from '../../../../src/server/api/metrics/call-times.ts';
 import { kv } from '../../../../src/protocol/wire/services/kv.ts';
 import { bytes, serving } from './harness.ts';

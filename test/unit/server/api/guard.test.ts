@@ -1,6 +1,6 @@
 import http2 from 'node:http2';
 import { describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
+import { VirtualClock } from '../../../../src/base/time/virtual-clock.ts';
 import { type Metadata, StatusCode } from '../../../../src/protocol/grpc/index.ts';
 import type { MemberApi } from '../../../../src/server/member/index.ts';
 import { LeaderLoss } from '../../../../src/server/api/leader-loss.ts';

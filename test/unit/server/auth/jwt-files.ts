@@ -1,6 +1,6 @@
 import { generateKeyPairSync, type KeyObject } from 'node:crypto';
 import { openTokenProvider, type TokenProvider } from '../../../../src/server/auth/index.ts';
-import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
+import { VirtualClock } from '../../../../src/base/time/virtual-clock.ts';
 
 export interface Pair {
   readonly publicKey: KeyObject;

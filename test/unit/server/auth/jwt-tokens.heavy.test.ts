@@ -1,6 +1,6 @@
 import { SignJWT } from 'jose';
 import { describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
+import { VirtualClock } from '../../../../src/base/time/virtual-clock.ts';
 import { etcdErrors } from '../../../../src/protocol/wire/etcd-error.ts';
 import { AuthOptionsError } from '../../../../src/server/auth/token-provider.ts';
 import { type KeyFiles, openJwt, pairFor, pem } from './jwt-files.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { AssertionFailure } from '../../../../src/base/assert.ts';
 import { SimpleTokens } from '../../../../src/server/auth/simple-tokens.ts';
-import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
+import { VirtualClock } from '../../../../src/base/time/virtual-clock.ts';
 
 function made(waitForLogin = async (_index: bigint): Promise<void> => {}) {
   const clock = new VirtualClock();

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { openTokenProvider } from '../../../../src/server/auth/index.ts';
-import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
+import { VirtualClock } from '../../../../src/base/time/virtual-clock.ts';
 import { etcdErrors } from '../../../../src/protocol/wire/etcd-error.ts';
 import { AuthOptionsError } from '../../../../src/server/auth/token-provider.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';

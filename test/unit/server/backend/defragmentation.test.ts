@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
+import { VirtualClock } from '../../../../src/base/time/virtual-clock.ts';
 import { DiskBackend } from '../../../../src/server/backend/index.ts';
 import { utf8 } from '../../../support/bytes.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';

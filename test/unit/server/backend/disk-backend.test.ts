@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { readDatabase } from '../../../../src/server/backend/image.ts';
 import { DiskBackend, type DiskBackendOptions, type LogPosition } from '../../../../src/server/backend/index.ts';
-import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
+import { VirtualClock } from '../../../../src/base/time/virtual-clock.ts';
 import { utf8 } from '../../../support/bytes.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';
 

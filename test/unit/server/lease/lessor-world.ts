@@ -1,4 +1,4 @@
-import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
+import { VirtualClock } from '../../../../src/base/time/virtual-clock.ts';
 import { type LeaseCheckpoint, Lessor, type LessorOptions } from '../../../../src/server/lease/index.ts';
 import { MemoryBuckets } from '../../../support/fakes/memory-buckets.ts';
 

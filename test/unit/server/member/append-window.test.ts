@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
+import { VirtualClock } from '../../../../src/base/time/virtual-clock.ts';
 import { AppendWindow } from '../../../../src/server/member/consensus/append-window.ts';
 import { message } from '../../../../src/server/raft/index.ts';
 

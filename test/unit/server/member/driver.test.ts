@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
+import { VirtualClock } from '../../../../src/base/time/virtual-clock.ts';
 import { type DriverEvents, RaftDriver } from '../../../../src/server/member/consensus/driver.ts';
 import { LogStorage, type LogStore } from '../../../../src/server/member/consensus/log-store.ts';
 import { encodeConfChange, type Message, message, RaftNode } from '../../../../src/server/raft/index.ts';

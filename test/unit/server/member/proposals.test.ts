@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
+import { VirtualClock } from '../../../../src/base/time/virtual-clock.ts';
 import { type Proposal, Proposals } from '../../../../src/server/member/consensus/proposals.ts';
 import { type EntryType, message, NO_BYTES, type RaftNode } from '../../../../src/server/raft/index.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Metrics } from '../../../../src/server/metrics/index.ts';
-import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
+import { VirtualClock } from '../../../../src/base/time/virtual-clock.ts';
 import { Leadership } from '../../../../src/server/member/consensus/leadership.ts';
 import { Proposer } from '../../../../src/server/member/requests/proposer.ts';
 import { RequestIds } from '../../../../src/server/member/requests/request-ids.ts';

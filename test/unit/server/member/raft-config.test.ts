@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { LogEvent } from '../../../../src/base/index.ts';
-import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
+import { VirtualClock } from '../../../../src/base/time/virtual-clock.ts';
 import { limitsOf } from '../../../../src/server/member/limits.ts';
 import { raftConfig } from '../../../../src/server/member/consensus/raft-config.ts';
 import { MemoryStorage } from '../../../../src/server/raft/index.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Metrics } from '../../../../src/server/metrics/index.ts';
-import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
+import { VirtualClock } from '../../../../src/base/time/virtual-clock.ts';
 import { ReadIndex } from '../../../../src/server/member/requests/read-index.ts';
 import { settle } from './support.ts';
 

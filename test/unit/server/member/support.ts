@@ -1,4 +1,4 @@
-import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
+import { VirtualClock } from '../../../../src/base/time/virtual-clock.ts';
 import type { Caller } from '../../../../src/server/member/index.ts';
 import { Member, type MemberOptions } from '../../../../src/server/member/index.ts';
 import { RangeRequest as RangeCodec } from '../../../../src/protocol/wire/gen/rpc/kv.ts';

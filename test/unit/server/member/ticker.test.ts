@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
+import { VirtualClock } from '../../../../src/base/time/virtual-clock.ts';
 import { MemberClock } from '../../../../src/embed/member-clock.ts';
 import { Ticker } from '../../../../src/server/member/consensus/ticker.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
+import { VirtualClock } from '../../../../src/base/time/virtual-clock.ts';
 import { WaitRegistry } from '../../../../src/server/member/requests/wait-registry.ts';
 
 describe('those who wait', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
+import { VirtualClock } from '../../../../src/base/time/virtual-clock.ts';
 import { Store } from '../../../../src/server/mvcc/index.ts';
 import { KeyValue } from '../../../../src/protocol/wire/gen/rpc/mvcc.ts';
 import {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
+import { VirtualClock } from '../../../../src/base/time/virtual-clock.ts';
 import { Metrics } from '../../../../src/server/metrics/index.ts';
 import { PeerMetrics } from '../../../../src/server/peer/peer-metrics.ts';
 import { PeerStatus } from '../../../../src/server/peer/status.ts';

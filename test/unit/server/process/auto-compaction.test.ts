@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { LogEvent } from '../../../../src/base/index.ts';
-import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
+import { VirtualClock } from '../../../../src/base/time/virtual-clock.ts';
 import { startCompactor } from '../../../../src/server/process/auto-compaction.ts';
 import { etcdErrors } from '../../../../src/protocol/wire/etcd-error.ts';
 

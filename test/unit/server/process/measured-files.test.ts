@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { nodeFiles } from '../../../../src/base/files/node-files.ts';
-import { VirtualClock } from '../../../../src/base/virtual-clock.ts';
+import { VirtualClock } from '../../../../src/base/time/virtual-clock.ts';
 import { Metrics } from '../../../../src/server/metrics/index.ts';
 import { measuredFiles } from '../../../../src/server/process/metrics/measured-files.ts';
 import { parseGates } from '../../../../src/server/process/flags/gates.ts';

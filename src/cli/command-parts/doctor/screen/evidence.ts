@@ -1,7 +1,7 @@
 /** Turns the evidence about a member into the rows of a terminal. */
-import { groupBy } from '../../../../base/group-by.ts';
+import { groupBy } from '../../../../base/collections/group-by.ts';
 import { formatSize } from '../../../../base/index.ts';
-import { roughDuration } from '../../../../base/rough-duration.ts';
+import { roughDuration } from '../../../../base/time/rough-duration.ts';
 import type { DataEvidence, MemberEvidence, PortUse, QuotedLine } from '../../../../operations/doctor/report.ts';
 import { NEED, type Row } from './rows.ts';
 

@@ -1,6 +1,6 @@
 /** screen/: the report on a terminal. It has the verdict, the evidence, and then the likely cause with its fix. */
 import { formatSize, printable } from '../../../../base/index.ts';
-import { roughDuration } from '../../../../base/rough-duration.ts';
+import { roughDuration } from '../../../../base/time/rough-duration.ts';
 import type {
   ClientNeeds,
   DoctorReport,

@@ -1,5 +1,5 @@
 /** The rows with the findings: what stops clients now, then what may stop them soon, and standing advice last. */
-import { groupBy } from '../../../../base/group-by.ts';
+import { groupBy } from '../../../../base/collections/group-by.ts';
 import { listSome } from '../../../../operations/doctor/lists.ts';
 import type { DoctorReport, FixLine, MemberEvidence } from '../../../../operations/doctor/report.ts';
 import { levelOf } from '../groups.ts';

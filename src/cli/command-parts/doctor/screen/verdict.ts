@@ -1,5 +1,5 @@
 /** The first line of the screen, which says what the findings mean for clients. */
-import { counted } from '../../../../base/plural.ts';
+import { counted } from '../../../../base/text/plural.ts';
 import { majorityOf } from '../../../../operations/cluster/index.ts';
 import { listSome } from '../../../../operations/doctor/lists.ts';
 import {

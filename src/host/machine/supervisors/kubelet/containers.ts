@@ -1,6 +1,6 @@
 /** Reads how a container ended from containerd's own files. Their format is private, so they are optional. */
 import { join } from 'node:path';
-import type { JsonObject } from '../../../../base/parse-json.ts';
+import type { JsonObject } from '../../../../base/text/parse-json.ts';
 import { attempt } from '../../../../base/index.ts';
 import { textAt } from '../../../../ecosystem/kubernetes/fields.ts';
 import type { SupervisedRun } from '../../facts/index.ts';

@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { basename, posix } from 'node:path';
 import { TextError } from '../../../../base/index.ts';
-import { pushAll } from '../../../../base/long-lists.ts';
+import { pushAll } from '../../../../base/collections/long-lists.ts';
 import { splitAssignment, unknown, unknownIn } from '../../../../ecosystem/shell/index.ts';
 import { NamedFiles } from '../../files/named-files.ts';
 import { below, exists, namesIn, readLines } from '../../files/node-root.ts';

@@ -10,7 +10,7 @@ import {
   readLimitedFile,
 } from '../../../../base/index.ts';
 import { fileError } from '../../../../base/files/system-files.ts';
-import { withoutKeyText } from '../../../../base/key-text.ts';
+import { withoutKeyText } from '../../../../base/text/key-text.ts';
 import { SnapshotError } from '../../errors.ts';
 
 type Chunks = AsyncIterable<Uint8Array>;

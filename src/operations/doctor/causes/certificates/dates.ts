@@ -1,7 +1,7 @@
 /** Certificates that are not valid now, or not for much longer. */
 import { isDeepStrictEqual } from 'node:util';
 import { basename } from 'node:path';
-import { counted } from '../../../../base/plural.ts';
+import { counted } from '../../../../base/text/plural.ts';
 import { NEW_AUTHORITY_FIX, NEW_INTERMEDIATE_FIX, type Renew, renewalFor, withRenewal } from '../../advice/renewal.ts';
 import { failure, warning, when } from '../../cause.ts';
 import { isAutoTls } from '../../evidence/certificates/chains.ts';

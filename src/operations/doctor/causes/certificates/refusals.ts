@@ -1,7 +1,7 @@
 /** Certificates that the other side refuses because of their names, uses or authority. */
 import type { X509Certificate } from 'node:crypto';
 import { askedFlags } from '../../../../base/index.ts';
-import { plural } from '../../../../base/plural.ts';
+import { plural } from '../../../../base/text/plural.ts';
 import { supports } from '../../../../protocol/wire/releases.ts';
 import { NEW_AUTHORITY_FIX, NEW_INTERMEDIATE_FIX, withRenewal } from '../../advice/renewal.ts';
 import { failure, when } from '../../cause.ts';

@@ -1,9 +1,9 @@
 /** Findings about namespaces whose deletion is stuck, or that were removed without their objects. */
-import type { JsonObject } from '../../../../base/parse-json.ts';
+import type { JsonObject } from '../../../../base/text/parse-json.ts';
 import { formatJson } from '../../../../base/go/json.ts';
 import { timeInName } from '../../../../base/files/time-in-name.ts';
 import { chain, pipeline } from '../../../../base/advice/printed-chain.ts';
-import { groupBy } from '../../../../base/group-by.ts';
+import { groupBy } from '../../../../base/collections/group-by.ts';
 import {
   advice,
   byRoute,
@@ -14,7 +14,7 @@ import {
   shellQuote,
   shellWord,
 } from '../../../../base/index.ts';
-import { counted } from '../../../../base/plural.ts';
+import { counted } from '../../../../base/text/plural.ts';
 import { isTerminating, nameOf, objectsAt, textAt, textsAt } from '../../../../ecosystem/kubernetes/index.ts';
 import type { Detection } from '../../cause.ts';
 import type { Leftover, Survey } from '../../evidence/objects.ts';

@@ -1,8 +1,8 @@
 /** Findings about values that the API server cannot read. One such value makes every list of its resource fail. */
 import { timeInName } from '../../../../base/files/time-in-name.ts';
-import { groupBy } from '../../../../base/group-by.ts';
+import { groupBy } from '../../../../base/collections/group-by.ts';
 import { etcdctl, kubectl, rawText } from '../../../../base/index.ts';
-import { counted } from '../../../../base/plural.ts';
+import { counted } from '../../../../base/text/plural.ts';
 import { commandLine } from './namespaces.ts';
 import { isCompacted } from '../../../../client/pages/pages.ts';
 import type { Detection } from '../../cause.ts';

@@ -1,6 +1,6 @@
 /** All certificates whose dates matter: the node's files, the served certificates, and this client's files. */
 import type { X509Certificate } from 'node:crypto';
-import { DAY_MS } from '../../../../base/day.ts';
+import { DAY_MS } from '../../../../base/time/units.ts';
 import { isRenewedOnlyAtRestart } from '../../../../ecosystem/distributions/index.ts';
 import type { FileCertificate } from '../../../cluster/index.ts';
 import { timeText } from '../../times.ts';

@@ -1,6 +1,6 @@
 /** Compares the certificate files of a node with what its member serves and accepts, and with what its peers accept. */
 import type { X509Certificate } from 'node:crypto';
-import { groupBy } from '../../../../base/group-by.ts';
+import { groupBy } from '../../../../base/collections/group-by.ts';
 import { allows } from '../../../../client/tls/certificate-contents.ts';
 import { ClientError } from '../../../../client/index.ts';
 import { supports } from '../../../../protocol/wire/releases.ts';

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
-import type { JsonObject } from '../../../../../src/base/parse-json.ts';
+import type { JsonObject } from '../../../../../src/base/text/parse-json.ts';
 import { KubectlError } from '../../../../../src/cli/connection/kubectl/errors.ts';
 import { Forwards } from '../../../../../src/cli/connection/kubectl/forwards.ts';
 import { Kubectl } from '../../../../../src/cli/connection/kubectl/kubectl.ts';

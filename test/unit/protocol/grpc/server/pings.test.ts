@@ -1,7 +1,7 @@
 import type { ClientHttp2Session } from 'node:http2';
 import net from 'node:net';
 import { describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../../../src/base/virtual-clock.ts';
+import { VirtualClock } from '../../../../../src/base/time/virtual-clock.ts';
 import { IdleWatch } from '../../../../../src/protocol/grpc/server/idle-watch.ts';
 import { PingStrikes } from '../../../../../src/protocol/grpc/server/ping-strikes.ts';
 import { until } from '../../../../support/until.ts';

@@ -1,6 +1,6 @@
 import net from 'node:net';
 import { describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../../../src/base/virtual-clock.ts';
+import { VirtualClock } from '../../../../../src/base/time/virtual-clock.ts';
 import {
   Flag,
   type Frame,

@@ -1,6 +1,6 @@
 /** Reads text that a person saved with any editor: UTF-8, or UTF-16 with a byte order mark, which PowerShell writes. */
 import { loadEncodings } from './encodings.ts';
-import { peek } from './limited-input.ts';
+import { peek } from '../input/peek.ts';
 import { TextError } from './text-error.ts';
 
 const UTF8_MARK = Buffer.from('\ufeff');

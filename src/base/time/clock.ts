@@ -1,4 +1,4 @@
-import { Timer } from './waiting/timer.ts';
+import { Timer } from '../waiting/timer.ts';
 
 /** Work that a timer does again and again, at a fixed interval. */
 export interface Repetition {

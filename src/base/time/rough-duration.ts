@@ -1,11 +1,10 @@
-import { counted } from './plural.ts';
-
-import { DAY_MS } from './day.ts';
+import { counted } from '../text/plural.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from './units.ts';
 
 const UNITS = [
   ['day', DAY_MS],
-  ['hour', 3_600_000],
-  ['minute', 60_000],
+  ['hour', HOUR_MS],
+  ['minute', MINUTE_MS],
 ] as const;
 
 /** Formats a duration for people, in the largest unit of which it has at least two: `90 seconds`, `3 hours`. */

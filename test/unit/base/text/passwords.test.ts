@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { maskPasswords } from '../../../src/base/passwords.ts';
+import { maskPasswords } from '../../../../src/base/text/passwords.ts';
 
 it.each([
   ['http://a:2379,https://root:s3/c@ret@b:2379', 'http://a:2379,https://***@b:2379'],

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { List } from '../../../src/base/list.ts';
+import { List } from '../../../../src/base/collections/list.ts';
 
 it('a list that is sorted in runs keeps the order of equal items, for any length of the runs', async () => {
   const ranks = fc.array(fc.constantFrom('', 'a', 'ab', 'b', '\xff'), { maxLength: 60, size: 'max' });

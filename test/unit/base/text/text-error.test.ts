@@ -1,6 +1,6 @@
 import { runInNewContext } from 'node:vm';
 import { expect, it } from 'vitest';
-import { codeOf } from '../../../src/base/index.ts';
+import { codeOf } from '../../../../src/base/index.ts';
 
 it('codeOf reads the code of an error from another realm', () => {
   expect(codeOf(runInNewContext("Object.assign(new Error('x'), { code: 'ENOENT' })"))).toBe('ENOENT');

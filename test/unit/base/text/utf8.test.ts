@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { utf8Decode, utf8DecodeStrict, utf8Encode } from '../../../src/base/index.ts';
-import { runeAt } from '../../../src/base/utf8.ts';
-import { fromHex } from './testdata.ts';
+import { utf8Decode, utf8DecodeStrict, utf8Encode } from '../../../../src/base/index.ts';
+import { runeAt } from '../../../../src/base/text/utf8.ts';
+import { fromHex } from '../testdata.ts';
 
 const r = '\ufffd';
 

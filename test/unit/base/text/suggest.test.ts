@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { editDistance, nearestFlag, suggest } from '../../../src/base/suggest.ts';
+import { editDistance, nearestFlag, suggest } from '../../../../src/base/text/suggest.ts';
 
 describe('editDistance', () => {
   it.each([

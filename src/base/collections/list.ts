@@ -1,5 +1,5 @@
-import { assert } from './assert.ts';
-import { collectGarbage } from './process/garbage.ts';
+import { assert } from '../assert.ts';
+import { collectGarbage } from '../process/garbage.ts';
 import { mergeRuns } from './merge-runs.ts';
 
 /** Texts are sorted in runs of this many items, so that the texts of a long list are never in memory together. */

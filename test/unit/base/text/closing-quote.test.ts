@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { closingQuote } from '../../../src/base/closing-quote.ts';
-import { openQuote } from '../../../src/cli/command-parts/split-shell-args.ts';
-import { JsonTokens } from '../../../src/protocol/wire/json-tokens.ts';
+import { closingQuote } from '../../../../src/base/text/closing-quote.ts';
+import { openQuote } from '../../../../src/cli/command-parts/split-shell-args.ts';
+import { JsonTokens } from '../../../../src/protocol/wire/json-tokens.ts';
 
 it.each([
   ['a"b"', 0, 1],

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { rawText, rawTextBytes } from '../../../src/base/index.ts';
+import { rawText, rawTextBytes } from '../../../../src/base/index.ts';
 
 describe('rawText', () => {
   it('rawTextBytes reverses rawText for any bytes', async () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { secondsSince, systemClock } from '../../../src/base/index.ts';
-import { VirtualClock } from '../../../src/base/virtual-clock.ts';
+import { secondsSince, systemClock } from '../../../../src/base/index.ts';
+import { VirtualClock } from '../../../../src/base/time/virtual-clock.ts';
 
 describe('a virtual clock', () => {
   it('a virtual clock does not move until it is advanced', () => {

@@ -1,10 +1,10 @@
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { expect, it, vi } from 'vitest';
-import { loadEncodings } from '../../../src/base/encodings.ts';
-import { asUtf8, decodeSavedText } from '../../../src/base/index.ts';
+import { loadEncodings } from '../../../../src/base/text/encodings.ts';
+import { asUtf8, decodeSavedText } from '../../../../src/base/index.ts';
 
-vi.mock('../../../src/base/encodings.ts', { spy: true });
+vi.mock('../../../../src/base/text/encodings.ts', { spy: true });
 
 it('only text in UTF-16 loads the package for encodings, which would slow a short command down', async () => {
   for (const bytes of [Buffer.from('a'), Buffer.from('\ufeffa')])

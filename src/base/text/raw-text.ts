@@ -1,4 +1,4 @@
-import { concatBytes } from './bytes.ts';
+import { concatBytes } from '../bytes.ts';
 import { forEachRune, utf8DecodeStrict, utf8Encode } from './utf8.ts';
 
 const rawBase = 0xdc00; // a byte that is not UTF-8 becomes the lone surrogate 0xdc00 + byte

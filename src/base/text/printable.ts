@@ -1,4 +1,4 @@
-import { quote } from './go/quote.ts';
+import { quote } from '../go/quote.ts';
 import { utf8DecodeStrict } from './utf8.ts';
 
 /** Characters that a terminal interprets: control characters except the newline, and those that set the text direction. */

@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { expect, it } from 'vitest';
-import { asUtf8, decodeSavedText } from '../../../src/base/index.ts';
+import { asUtf8, decodeSavedText } from '../../../../src/base/index.ts';
 
 const TEXT = 'größe 😀\r\n';
 const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le');

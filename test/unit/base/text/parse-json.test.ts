@@ -1,9 +1,9 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { parseJson } from '../../../src/base/parse-json.ts';
-import { formatJson } from '../../../src/base/go/json.ts';
-import { TextError } from '../../../src/base/index.ts';
-import { messageOf } from './testdata.ts';
+import { parseJson } from '../../../../src/base/text/parse-json.ts';
+import { formatJson } from '../../../../src/base/go/json.ts';
+import { TextError } from '../../../../src/base/index.ts';
+import { messageOf } from '../testdata.ts';
 
 const nested = (depth: number): string => '['.repeat(depth) + ']'.repeat(depth);
 

@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { asBuffer } from './bytes.ts';
+import { asBuffer } from '../bytes.ts';
 
 /** The code point with which Go replaces invalid UTF-8. */
 export const replacementRune = 0xfffd;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { maxOf, minOf, pushAll } from '../../../src/base/long-lists.ts';
-import { widthOf } from '../../../src/cli/printers/shorten.ts';
+import { maxOf, minOf, pushAll } from '../../../../src/base/collections/long-lists.ts';
+import { widthOf } from '../../../../src/cli/printers/shorten.ts';
 
 const numbers = Array.from({ length: 600_000 }, (_, n) => n + 1);
 

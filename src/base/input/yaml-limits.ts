@@ -1,7 +1,7 @@
 /** The limits of YAML input. Aliases and merge keys let a small file stand for a document of any size. */
-import { isObject } from './is-object.ts';
-import { checkLimit } from './limited-input.ts';
-import { TextError } from './text-error.ts';
+import { isObject } from '../is-object.ts';
+import { checkLimit } from './limits.ts';
+import { TextError } from '../text/text-error.ts';
 
 /** The options for js-yaml. Its type declarations lack the limits. */
 export const yamlLimits: object = { maxDepth: 100, maxTotalMergeKeys: 1_000_000 };

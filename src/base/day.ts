@@ -1,1 +1,0 @@
-export const DAY_MS: number = 24 * 3_600_000;
