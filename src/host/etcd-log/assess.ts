@@ -1,4 +1,5 @@
 /** Sorts a member's events into the problems that still stand at the end of its log, and the incidents of the past. */
+import { MINUTE_MS } from '../../base/time/units.ts';
 import { standingAlarms } from './alarms.ts';
 import { isSevere, mergedEvents, msBetween, ruleOf } from './events.ts';
 import type { LogEvent, LogLine, MemberLog, Run, UnknownLine } from './log.ts';
@@ -21,7 +22,6 @@ export interface Assessment {
   readonly incidents: readonly LogEvent[];
 }
 
-const MINUTE_MS = 60_000;
 /** etcd repeats a complaint about a peer or a caller within seconds, for as long as the problem lasts. */
 const REPEATED_WITHIN_MS = 2 * MINUTE_MS;
 const RECENT_MS = 30 * MINUTE_MS;

@@ -1,14 +1,14 @@
 /** Chooses the time of each entry, and keeps track of the parts that the log does not give. */
+import { DAY_MS, MINUTE_MS } from '../../base/time/units.ts';
 import type { PlacedEntry } from './entries.ts';
 import type { Clock, Position } from './log.ts';
 
-const ZONE_STEP_MS = 15 * 60_000;
-const DAY_MS = 24 * 3600_000;
+const ZONE_STEP_MS = 15 * MINUTE_MS;
 
 const roundedTo = (stepMs: number, ms: number): number => Math.round(ms / stepMs) * stepMs;
 
 /** How far this host's clock is ahead of UTC at a moment. */
-const offsetAt = (timeMs: number): number => 0 - new Date(timeMs).getTimezoneOffset() * 60_000;
+const offsetAt = (timeMs: number): number => 0 - new Date(timeMs).getTimezoneOffset() * MINUTE_MS;
 
 /** A time without a zone is taken for a time of this host's clock, with the offset that the clock had then. */
 class HostZone {

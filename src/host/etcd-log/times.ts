@@ -1,10 +1,10 @@
 /** Reads the times that etcd and the programs around it write. */
+import { DAY_MS } from '../../base/time/units.ts';
 import { monthOf } from './months.ts';
 
 /** ISO 8601, and its variants with a space, slashes or a decimal comma. */
 export const FULL_TIME = String.raw`\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d{1,9})?(?:Z|[+-]\d\d:?\d\d)?`;
 const TIME_PARTS = /^(\d{4}.\d\d.\d\d.\d\d:\d\d):([0-5]\d)(?:[.,](\d{1,3})\d*)?([+-]\d\d:?\d\d)?/;
-const DAY_MS = 24 * 3600 * 1000;
 const YEAR_10000_MS = Date.UTC(10_000, 0);
 
 /** `Date.parse` is slow, and most lines of a long log have the minute of the line before them. */
@@ -25,7 +25,9 @@ function parseMinute(minute: string, zone: string): number {
 export function parseFullTime(text: string): number | undefined {
   const [, minute, seconds, fraction = '', zone = '+0000'] = TIME_PARTS.exec(text) ?? [];
   if (minute === undefined) return undefined;
-  return parseMinute(minute, zone) + 1000 * Number(seconds) + Number(fraction.padEnd(3, '0')) || undefined;
+  const timeMs = parseMinute(minute, zone) + 1000 * Number(seconds) + Number(fraction.padEnd(3, '0'));
+  // The first moment of 1970 stands for a time that was never set.
+  return Number.isNaN(timeMs) || timeMs === 0 ? undefined : timeMs;
 }
 
 /** Whether a time is missing, or within the years that a log can have. */

@@ -1,4 +1,5 @@
 import { type Clock, type LogSink, messageOf } from '../../base/index.ts';
+import { HOUR_MS } from '../../base/time/units.ts';
 import { EtcdError } from '../../protocol/wire/etcd-error.ts';
 import type { Retention } from './check-settings.ts';
 
@@ -12,7 +13,6 @@ export interface CompactorDeps {
   readonly compact: (revision: bigint) => Promise<unknown>;
 }
 
-const HOUR_MS = 3_600_000;
 const REVISION_INTERVAL_MS = 300_000;
 /**
  * In periodic compaction, the current revision is recorded this many times per period, or per hour if the period is

@@ -2,7 +2,7 @@
  * Finds the date in a file name, and lists all its possible interpretations ("readings"). `name-times.ts` chooses among
  * them.
  */
-import { DAY_MS } from '../../../base/time/units.ts';
+import { DAY_MS, HOUR_MS } from '../../../base/time/units.ts';
 import { OFFSETS, offsetsInPath, offsetsOf, ZONE, zoneText } from './zones.ts';
 
 /** What a name says about the time of a backup. */
@@ -110,7 +110,6 @@ const SPELLINGS: readonly Spelling[] = [
 export const EARLIEST_MS = Date.UTC(2013, 0);
 /** Any leap year, because a date without a year may be February 29. */
 const LEAP_YEAR = 2024;
-const HOUR_MS = 3_600_000;
 
 /** How long after the time in its name a backup may have been written. */
 export const WRITING_MS = 15 * 60_000;
