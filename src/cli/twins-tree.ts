@@ -6,6 +6,10 @@ const all = [
     cluster: 'Show the number and size of keys by prefix, namespace or kind',
     snapshot: 'Show the number and size of keys by prefix',
   }),
+  twins('grep', () => import('./commands/grep/grep.ts'), {
+    cluster: 'Search the values of keys',
+    snapshot: 'Search the values in a snapshot',
+  }),
   twins('history', () => import('./commands/history/history.ts'), {
     cluster: 'Show the versions and deletions of keys',
     snapshot: 'Show the versions and deletions of keys in a snapshot',

@@ -11,6 +11,7 @@ const FEATURES = {
   'loopback addresses besides 127.0.0.1': () =>
     process.platform !== 'darwin' &&
     Object.values(networkInterfaces()).some((addresses) => addresses?.some(({ cidr }) => cidr === '127.0.0.1/8')),
+  "GNU's grep": () => versionOf('grep').includes('GNU grep'),
   "GNU's tar": () => versionOf('tar').includes('GNU tar'),
   "util-linux's script": () => versionOf('script').includes('util-linux'),
   'Linux with Python': (): boolean => has('/proc') && existsSync('/dev/full') && versionOf('python3') !== '',

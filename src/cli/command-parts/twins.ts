@@ -10,6 +10,9 @@ import { duration, type FlagSpecs, type FlagValues } from '../flags/index.ts';
 import type { ProgressBar } from '../io/progress.ts';
 import { type AnyCommand, type Command, defineCommand, type Arguments } from '../program/command.ts';
 import { scanProgress } from '../io/long-work.ts';
+import { withSpooledOutput } from '../io/spooled-output.ts';
+import { createPrinter } from '../printers/index.ts';
+import type { Report } from '../printers/report.ts';
 import type { Context } from '../program/context.ts';
 import { only, prefixArgument, prefixFlag } from './arguments.ts';
 import { readDependencies, readWithProgress } from './key-reading.ts';
@@ -34,13 +37,14 @@ interface Twins<Specs extends FlagSpecs, Options> extends Pick<Command<Specs, Op
   readonly name: string;
   /**
    * The command's own positional argument, which comes after the file name. A prefix is optional. A key is
-   * required, unless --namespace or --kind selects the keys.
+   * required, unless --namespace or --kind selects the keys. A pattern is required, and an optional prefix follows it.
    */
-  readonly argument: 'key' | 'prefix';
+  readonly argument: 'key' | 'prefix' | 'pattern';
   readonly cluster: Help;
   readonly snapshot: Help;
+  /** @param argument the key or the prefix */
   options(argument: string, flags: FlagValues<Specs>, parsed: Arguments): Options;
-  run(context: Context, options: Options & Origin): Promise<void>;
+  run(context: Context, options: Options & Origin): Promise<number | void>;
 }
 
 const timeLimitFlags = {
@@ -50,17 +54,28 @@ const timeLimitFlags = {
 const keyArgument = (name: string, parsed: Arguments): string =>
   parsed.args.length === 0 && selectsObjects(parsed.given) ? '' : only(parsed, `${name} needs one key`);
 
+/** How each kind of argument appears in the usage line, and in the error for a wrong number of arguments. */
+const ARGUMENTS = {
+  key: { usage: '<key>', needed: 'and a key', most: 1 },
+  prefix: { usage: '[prefix]', needed: 'as argument and an optional prefix', most: 1 },
+  pattern: { usage: '<pattern> [prefix]', needed: 'and a pattern as arguments, and an optional prefix', most: 2 },
+} as const;
+
 export function defineTwins<const Specs extends FlagSpecs, Options>(
   twins: Twins<Specs, Options>,
 ): { readonly command: AnyCommand; readonly snapshotCommand: AnyCommand } {
   const { name, prints } = twins;
   const isKey = twins.argument === 'key';
   const flags = { ...twins.flags, ...(!isKey && prefixFlag) };
-  const usage = isKey ? '<key>' : '[prefix]';
+  const hasPattern = twins.argument === 'pattern';
+  const { usage, needed, most } = ARGUMENTS[twins.argument];
+  const fits = ({ args, given }: Arguments): boolean =>
+    args.length <= most && (args.length > 0 || !(hasPattern || (isKey && !selectsObjects(given))));
   const options = (path: string | undefined, values: FlagValues<FlagSpecs>, parsed: Arguments): Options & Origin => {
     const [timeout, skipHashCheck] = [Number(values['timeout']), values['skipHashCheck'] === true];
     if (path === undefined && timeout < 0) throw badArgs('--timeout must not be negative');
-    const argument = isKey ? keyArgument(name, parsed) : prefixArgument(name, values, parsed.args);
+    if (hasPattern && !fits(parsed)) throw badArgs(`${name} needs a pattern as argument, and an optional prefix`);
+    const argument = isKey ? keyArgument(name, parsed) : prefixArgument(name, values, parsed.args.slice(most - 1));
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- both commands have all of `flags`
     return { ...twins.options(argument, values as FlagValues<Specs>, parsed), path, timeout, skipHashCheck };
   };
@@ -74,7 +89,7 @@ export function defineTwins<const Specs extends FlagSpecs, Options>(
       ...twins.cluster,
       usage: `[options] ${usage}`,
       flags: { ...flags, ...timeLimitFlags },
-      completions: 'keys',
+      completions: hasPattern ? [{ words: [] }, 'keys'] : 'keys',
       takesKey: true,
       mutatesCluster: false,
       options: (values, parsed) => options(undefined, values, parsed),
@@ -87,14 +102,31 @@ export function defineTwins<const Specs extends FlagSpecs, Options>(
       offline: true,
       options(values, parsed) {
         const [path, ...args] = parsed.args;
-        if (path !== undefined && (isKey && !selectsObjects(parsed.given) ? args.length === 1 : args.length <= 1))
-          return options(path, values, { ...parsed, args });
-        throw badArgs(
-          `snapshot ${name} needs a filename ${isKey ? 'and a key' : 'as argument and an optional prefix'}`,
-        );
+        if (path !== undefined && fits({ ...parsed, args })) return options(path, values, { ...parsed, args });
+        throw badArgs(`snapshot ${name} needs a filename ${needed}`);
       },
     }),
   };
+}
+
+/**
+ * Gives `work` a function that prints a part of a long list. Output from a cluster is spooled, because the revision could
+ * be compacted while a slow reader blocks stdout. A file needs no spooling.
+ */
+export function withListPrinter<T>(
+  context: Context,
+  { path }: Origin,
+  work: (print: (part: Report) => void | Promise<void>) => Promise<T>,
+): Promise<T> {
+  if (path !== undefined) return work((part) => context.print.report(part));
+  const { io, replaces, settings } = context;
+  return withSpooledOutput(io, async (stdout) => {
+    const printer = await createPrinter({ io: { ...io, stdout }, replaces }, settings, ['report', 'fields']);
+    return work((part) => {
+      printer.report(part);
+      return stdout.ready();
+    });
+  });
 }
 
 /** Runs reads of the cluster within `--timeout`. */

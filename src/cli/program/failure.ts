@@ -8,12 +8,13 @@ import { dashTexts } from '../flags/typographic-dash.ts';
 import { showsRemarks } from '../io/audience.ts';
 import { exampleWithoutTarget } from '../io/adviser.ts';
 import { withAdviser } from '../io/run.ts';
-import { METRICS_FORMAT } from '../printers/printer.ts';
+import { formats, METRICS_FORMAT } from '../printers/printer.ts';
 import { flagsInGo } from './go-commands.ts';
 import { askedFormat, type CommandLine, type Start } from './invocation.ts';
 import { argumentCount } from './mistakes.ts';
 import type { TreeCommand } from './program.ts';
 import { reportError } from './report-error.ts';
+import { wordFlagHint } from './help/recipes.ts';
 import { withUsageHint } from './help/usage-hint.ts';
 
 /**
@@ -24,7 +25,7 @@ export async function failCommand(given: CommandLine, error: unknown, hasOptions
   const line = hasOptions ? given : withoutTarget(given);
   line.metrics?.end(ExitCode.Error, error);
   const explained = showsRemarks(line) ? withExample(line, error, hasOptions) : error;
-  return report(line, line.selected, withMetricsHint(line, explained));
+  return report(line, line.selected, withWordHint(line, withMetricsHint(line, explained)));
 }
 
 /** Adds the command's first example to the error for a missing argument. */
@@ -46,6 +47,14 @@ function withMetricsHint(line: CommandLine, error: unknown): unknown {
   const isRefused = error instanceof CliError && error.message === UNSUPPORTED_FORMAT;
   if (!isOwn || !isRefused || askedFormat(line) !== METRICS_FORMAT) return error;
   return withDetails(error, [hint`only doctor and snapshot verify have -w prometheus`]);
+}
+
+/** `grep -w WORD` takes the word as the format. It then fails for that format, or for the lack of a pattern. */
+function withWordHint({ command, typed }: CommandLine, error: unknown): unknown {
+  const hints = wordFlagHint(command.flags);
+  const isFormat = !typed.has('writeOut') || formats.some((format) => format === typed.get('writeOut'));
+  if (hints.length === 0 || isFormat || !(error instanceof CliError)) return error;
+  return withDetails(error, [...error.details, ...hints]);
 }
 
 /** @param selected the last command that was selected */

@@ -32,6 +32,8 @@ export interface ScannedKey {
   readonly modRevision: bigint;
   /** Set only when a running cluster is scanned. */
   readonly version?: bigint;
+  /** Set only when a running cluster is scanned. */
+  readonly value?: Uint8Array;
   /** Set only when a snapshot is scanned. It reads the key's record from the file. */
   readonly peek?: () => KeyValue;
 }

@@ -104,6 +104,9 @@ afterAll(() => cluster.stop());
 
 it.each([
   ['etcdctl ls /app/', 'LsJson'],
+  ['etcdctl grep .', 'GrepJson'],
+  ['etcdutl snapshot grep DIR/new.db .', 'GrepJson'],
+  ['etcdctl grep -c .', 'GrepCountJson'],
   ['etcdutl snapshot ls DIR/new.db /app/', 'LsJson'],
   ['etcdutl snapshot du DIR/new.db', 'LsJson'],
   ['etcdctl du --history', 'UsageJson'],

@@ -91,6 +91,10 @@ export const fileRows: Rows = {
   'etcdutl snapshot ls --recursive': printing((out, keys) =>
     expect(out.trimEnd().split('\n')).toEqual(Object.keys(keys)),
   ),
+  'etcdutl snapshot grep -L': printing(
+    (out, keys) => expect(out.trimEnd().split('\n')).toEqual(Object.keys(keys)),
+    'no-such-text',
+  ),
   'etcdutl snapshot du': printing((out, keys) => expect(out).toContain(`B, ${sizeOf(keys)}, `)),
   'etcdutl snapshot diff': onFiles(async ({ world, snapshot }) => {
     await world.store.put({ '/other/added': 'x' });

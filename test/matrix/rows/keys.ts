@@ -21,6 +21,9 @@ export const keyRows: Rows = {
   'etcdctl ls /app/ --recursive': reading(({ out, before }) =>
     expect(out.split('\n').slice(0, -1)).toEqual(Object.keys(under('/app/', before))),
   ),
+  'etcdctl grep -L no-such-text /app/': reading(({ out, before }) =>
+    expect(out.split('\n').slice(0, -1)).toEqual(Object.keys(under('/app/', before))),
+  ),
   'etcdctl top /app/ --limit=1': reading(({ out, before }) =>
     expect(out.includes('/app/large')).toBe('/app/large' in before),
   ),

@@ -11,6 +11,8 @@ export const FLAGS_WITHOUT_ROW: Readonly<Record<string, readonly string[]>> = {
   'changes only how the data is decoded, grouped or printed': [
     ...of('du, snapshot du', 'by delimiter all depth'),
     ...of('ls, snapshot ls', 'by delimiter tree depth'),
+    ...of('grep, snapshot grep', 'fixed-strings ignore-case word-regexp files-with-matches files-without-match'),
+    ...of('grep, snapshot grep', 'count raw encryption-config'),
     ...of('top', 'by group-by depth delimiter'),
     ...of('get, snapshot get', 'manifest field-managers kubernetes-version raw'),
     ...of('history, snapshot history', 'diff keys-only managers'),
@@ -26,6 +28,7 @@ export const FLAGS_WITHOUT_ROW: Readonly<Record<string, readonly string[]>> = {
   'selects other keys or revisions for the requests that a row already sends': [
     ...of('du, export, ls, top', 'prefix rev consistency'),
     ...of('du, get, history, top', 'namespace kind'),
+    ...of('grep', 'prefix rev'),
     ...of('history', 'limit rev'),
     ...of('rollback, watch', 'from-key'),
     ...of('compaction, alarm resolve', 'keep'),
@@ -53,7 +56,7 @@ export const FLAGS_WITHOUT_ROW: Readonly<Record<string, readonly string[]>> = {
     ...of('import', 'exit-code'),
     ...of('snapshot save', 'keep-within keep-daily keep-weekly keep-monthly min-free skip-existing'),
     ...of('del, rollback', 'min-free'),
-    ...of('du, history, ls', 'timeout'),
+    ...of('du, grep, history, ls', 'timeout'),
   ],
   'is the default of the row with --cluster': of('defrag', 'move-leader'),
   'removes keys of the destination on purpose, which the row forbids; test/unit/operations/mirror has its faults': of(
@@ -84,6 +87,7 @@ export const FLAGS_WITHOUT_ROW: Readonly<Record<string, readonly string[]>> = {
     ...of('snapshot du', 'consistency history namespace kind'),
     ...of('snapshot get', 'order sort-by limit from-key rev keys-only count-only print-value-only glob must-exist'),
     ...of('snapshot get', 'min-create-rev max-create-rev min-mod-rev max-mod-rev namespace kind timeout'),
+    ...of('snapshot grep', 'identity skip-hash-check prefix rev timeout'),
     ...of('snapshot history', 'limit namespace kind'),
     ...of('snapshot ls', 'consistency glob'),
     ...of('snapshot restore', 'peer yes'),

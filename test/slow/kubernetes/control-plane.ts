@@ -35,10 +35,11 @@ export class ControlPlane {
     this.encryptionConfig = join(directory, 'encryption.json');
   }
 
-  async startApiServer(etcdUrl: string): Promise<void> {
+  /** @param providers the encryption of Secrets, also for an old release */
+  async startApiServer(etcdUrl: string, providers?: readonly object[]): Promise<void> {
     const [port] = await lastingPorts(1);
     const server = `https://127.0.0.1:${port}`;
-    await this.#writeFiles(server);
+    await this.#writeFiles(server, providers);
     this.#start('kube-apiserver', [
       `--etcd-servers=${etcdUrl}`,
       `--secure-port=${port}`,
@@ -52,7 +53,8 @@ export class ControlPlane {
       `--service-account-issuer=${server}`,
       '--service-account-key-file=accounts.key',
       '--service-account-signing-key-file=accounts.key',
-      this.#isOld ? '--insecure-port=0' : `--encryption-provider-config=${this.encryptionConfig}`,
+      ...(this.#isOld ? ['--insecure-port=0'] : []),
+      ...(this.#isOld && !providers ? [] : [`--encryption-provider-config=${this.encryptionConfig}`]),
     ]);
     await eventually(() => this.kubectl('get --raw /readyz')).catch((cause: unknown) => {
       throw new Error(readFileSync(join(this.#directory, 'kube-apiserver.log'), 'utf8').slice(-2000), { cause });
@@ -122,7 +124,7 @@ export class ControlPlane {
     process.once('exit', () => child.kill('SIGKILL'));
   }
 
-  async #writeFiles(server: string): Promise<void> {
+  async #writeFiles(server: string, providers?: readonly object[]): Promise<void> {
     const authority = await issueAuthority('kubernetes');
     await writePair(this.#directory, 'api', await authority.issue({ commonName: 'api', hosts: ['127.0.0.1'] }));
     const token = randomBytes(16).toString('hex');
@@ -137,7 +139,7 @@ export class ControlPlane {
       'encryption.json': JSON.stringify({
         apiVersion: 'apiserver.config.k8s.io/v1',
         kind: 'EncryptionConfiguration',
-        resources: [{ resources: ['secrets'], providers: [{ secretbox: { keys } }] }],
+        resources: [{ resources: ['secrets'], providers: providers ?? [{ secretbox: { keys } }] }],
       }),
       kubeconfig: JSON.stringify({
         'current-context': 'test',

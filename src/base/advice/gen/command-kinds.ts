@@ -17,6 +17,7 @@ export const OFFLINE_COMMANDS = [
   'snapshot diff',
   'snapshot du',
   'snapshot get',
+  'snapshot grep',
   'snapshot history',
   'snapshot list',
   'snapshot ls',

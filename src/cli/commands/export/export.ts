@@ -1,3 +1,4 @@
+import { explained, warning } from '../../../base/index.ts';
 import { counted } from '../../../base/text/plural.ts';
 import { exportKeys, exportMapping, type ExportOptions } from '../../../operations/export-import/index.ts';
 import { defineCommand } from '../../program/command.ts';
@@ -11,6 +12,7 @@ import { prefixArgument, prefixFlag } from '../../command-parts/arguments.ts';
 import { consistencyFlag, readDependencies, readWithProgress } from '../../command-parts/key-reading.ts';
 import { allowsStale, keyBytes } from '../../command-parts/ranges.ts';
 import { valueFlags, type ValueOptions, valueOptions } from '../../command-parts/values/flags.ts';
+import { UndecryptedValues } from '../../command-parts/values/undecrypted.ts';
 import { compareWith, type OtherCluster } from './compare.ts';
 import { decodedLines } from './decoded.ts';
 
@@ -48,13 +50,15 @@ async function run(context: Context, { values, other, ...options }: Options): Pr
       validValues(['json', 'simple', ...(values.form === 'decoded' ? [] : ['yaml'])], 'formats of this output'),
     );
   }
-  const lines = values.form === 'decoded' ? await decodedLines(values) : undefined;
+  const undecrypted = new UndecryptedValues();
+  const lines = values.form === 'decoded' ? await decodedLines(values, undecrypted) : undefined;
   await withSpooledOutput(io, (out) => {
     const output = { write: out.write, ready: out.ready, spool: spoolOptions(io), decodedLines: lines };
     // Show no progress bar if the keys are printed to the terminal, because the two would be mixed up.
     if (out.isTty) return exportKeys({ ...readDependencies(context), ...output }, options);
     return readWithProgress(context, (dependencies) => exportKeys({ ...dependencies, ...output }, options));
   });
+  if (undecrypted.count > 0) context.report(explained(warning`${undecrypted.text}`, undecrypted.details));
   await hintAtExportArgument(context, options.prefix);
 }
 

@@ -6,12 +6,10 @@ import { globFlag, hintAtGlobSyntax, loadGlob, patternOf } from '../../command-p
 import type { Context } from '../../program/context.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { bool, uint } from '../../flags/index.ts';
-import { createPrinter, type Printer } from '../../printers/index.ts';
 import { isPersonAtShell } from '../../io/audience.ts';
-import { type SpooledOutput, withSpooledOutput } from '../../io/spooled-output.ts';
 import { groupFlags, groupingOf } from '../../command-parts/key-reading.ts';
 import { allowsStale, keyBytes } from '../../command-parts/ranges.ts';
-import { defineTwins, type Origin, withKeySource } from '../../command-parts/twins.ts';
+import { defineTwins, type Origin, withKeySource, withListPrinter } from '../../command-parts/twins.ts';
 import { printInBatches } from '../../command-parts/batches.ts';
 import { entriesReport } from './report.ts';
 
@@ -44,34 +42,22 @@ function hintAtNextLevel(context: Context, { name, isPrefix }: ListEntry, { tree
 }
 
 async function run(context: Context, options: Options & Origin): Promise<void> {
-  const { io, settings } = context;
-  const { format } = settings;
+  const { format } = context.settings;
   const { pattern } = options;
   const request = { ...options, counts: options.tree || format !== 'simple' };
   if (options.path === undefined) hintAtSnapshot(context, options.prefix, (file) => etcdctl`snapshot ls ${file}`);
   let first: ListEntry | undefined;
-  let count = 0;
   const range = pattern === undefined ? prefixRange(options.prefix) : undefined;
-  await withKeySource(context, { ...options, range }, async (source) => {
-    const list = async (print: Printer, out?: SpooledOutput): Promise<void> => {
+  const count = await withKeySource(context, { ...options, range }, (source) =>
+    withListPrinter(context, options, (print) => {
       const levels = () => (options.tree ? source.tree(request) : source.list(request));
       const entries = pattern === undefined ? levels() : matchesIn(source, pattern);
-      count = await printInBatches(entries, format, (batch) => {
+      return printInBatches(entries, format, (batch) => {
         first ??= batch[0];
-        print.report(entriesReport(batch));
-        return out?.ready();
+        return print(entriesReport(batch));
       });
-    };
-    // Output from a cluster is spooled, because the revision could be compacted while a slow reader blocks stdout. A
-    // file needs no spooling.
-    if (options.path !== undefined) return list(context.print);
-    return withSpooledOutput(io, async (stdout) =>
-      list(
-        await createPrinter({ io: { ...io, stdout }, replaces: context.replaces }, settings, ['report', 'fields']),
-        stdout,
-      ),
-    );
-  });
+    }),
+  );
   if (count === 0 && pattern !== undefined) hintAtGlobSyntax(context);
   if (count === 0 && options.path === undefined && pattern === undefined) hintAtWildcard(context, options.prefix, 'ls');
   if (count === 1 && first !== undefined) hintAtNextLevel(context, first, options);

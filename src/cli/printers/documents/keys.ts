@@ -16,6 +16,27 @@ export interface LsJson {
   readonly modRevision?: bigint;
 }
 
+export interface GrepJson {
+  /** A selected key. */
+  readonly key?: string;
+  /** Replaces `key` if the key is not UTF-8. */
+  readonly key64?: Uint8Array;
+  /** The matching lines. The list is empty for a binary value, and with `-l`, `-L` or `--raw`. */
+  readonly matches: readonly GrepMatch[];
+}
+
+export interface GrepMatch {
+  /** The path of the field. Only in a Kubernetes object. */
+  readonly field?: string;
+  /** The line, which is cut around its match if it is long. It is absent in a Secret. */
+  readonly text?: string;
+}
+
+export interface GrepCountJson {
+  /** The number of selected keys. */
+  readonly count: number;
+}
+
 export interface GroupNames {
   /** The prefix that the keys share. */
   readonly prefix?: string | null;

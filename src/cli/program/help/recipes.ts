@@ -1,17 +1,14 @@
 /** Jobs that users try as a command or a flag of their own, and how each job is done. docs/guides/keys.md has the recipes. */
 import { type Detail, hint, type Message } from '../../../base/advice/message.ts';
-import { chain, pipeline } from '../../../base/advice/printed-chain.ts';
-import { type Advice, etcdctl, type ShellCommand } from '../../../base/index.ts';
+import { chain } from '../../../base/advice/printed-chain.ts';
+import { type Advice, etcdctl } from '../../../base/index.ts';
 import type { FlagSpecs } from '../../flags/index.ts';
-
-const search = (): ShellCommand => pipeline(etcdctl`export PREFIX --decode`, 'grep -F TEXT');
 
 export const ttlOfKeyHint = (): Message =>
   hint`on a terminal, this shows the time that a key has left: ${etcdctl`get KEY -w table`}`;
 
 /** The recipes by the words that users try. */
 const recipes = (): Readonly<Record<string, readonly Message[]>> => ({
-  'grep search find': [hint`to search in keys and values: ${search()}`],
   'ttl expiry': [ttlOfKeyHint(), hint`to write a key that expires: ${etcdctl`put KEY VALUE --ttl=10m`}`],
   'wait await': [
     hint`to wait for a key: ${etcdctl`watch KEY --until=exists --timeout=1m`}`,
@@ -34,7 +31,7 @@ interface HelpRecipe {
 
 /** Returns the recipe for a job that people look for in the help of this command, but that needs other commands too. */
 export function recipeInHelp(command: string): HelpRecipe | undefined {
-  if (command === 'get') return { heading: 'To search in values', commands: [search()] };
+  if (command === 'get') return { heading: 'To search in values', commands: [etcdctl`grep -F TEXT PREFIX`] };
   if (command !== 'auth') return undefined;
   return {
     heading: 'To turn on authentication, after which every client needs a user',
@@ -75,6 +72,10 @@ export function conditionFlagHint(typed: string, own: FlagSpecs): Detail[] {
   const absent = 'ifAbsent' in own ? '; --if-absent writes it only if it does not exist' : '';
   return [hint`--if-mod-rev=N and --if-value=V change the key only if it is unchanged${absent}`];
 }
+
+/** In grep, `-w` selects whole words. */
+export const wordFlagHint = (own: FlagSpecs): Detail[] =>
+  'wordRegexp' in own ? [hint`-w sets the output format. To match whole words, use --word-regexp`] : [];
 
 const WAIT_FLAG = /^(timeout|deadline|(max-)?(retry|retries|attempts)|max-(time|wait)|(wait|retry)-.+)$/;
 

@@ -15,6 +15,7 @@ const TASKS: Readonly<Record<string, readonly string[]>> = {
   rename: ['mv'],
   'patch modify change': ['edit', 'put'],
   'read cat show': ['get', 'snapshot get'],
+  'search find': ['grep', 'ls', 'snapshot grep'],
   'keys tree dir': ['ls', 'snapshot ls'],
   'undo revert undelete': ['rollback', 'history', 'snapshot history'],
   backup: ['snapshot save'],

@@ -5,7 +5,7 @@ import { type FlagError, flagName, scanFlags, UnknownCommandError } from '../../
 import { secondsHint } from '../../flags/seconds.ts';
 import type { CommandNode } from '../command-node.ts';
 import type { TreeCommand } from '../program.ts';
-import { conditionFlagHint, recipeFor, timeFlagHint, waitFlagHint } from './recipes.ts';
+import { conditionFlagHint, recipeFor, timeFlagHint, waitFlagHint, wordFlagHint } from './recipes.ts';
 import { suggestCommands, suggestFlag } from './suggestions.ts';
 import { HOW_TO_GET_V2, v2Hints } from './v2-hints.ts';
 
@@ -21,6 +21,8 @@ export function withUsageHint(
   if (error instanceof UnknownCommandError) return unknownCommand(error, command, argv);
   if (error.fault === 'argument-invalid') return usageError(error, valueHint(error, command));
   if (isValueWithDash(error, command)) return usageError(error, valueHints());
+  const searching = searchHints(error, command);
+  if (searching.length > 0) return usageError(error, searching);
   if (!error.fault.startsWith('unknown')) return error;
   const mayBeValue = isInPlaceOfValue(error, command);
   const waiting = waitFlagHint(error.flag, command.definition?.flags ?? {});
@@ -95,6 +97,14 @@ function isInPlaceOfValue({ message }: FlagError, { path, flags, words }: TreeCo
 const valueHints = (): Detail[] => [
   hint`write -- before a value that begins with a dash, and all flags before --. Or give the value on stdin: ${etcdctl`put KEY`} <FILE`,
 ];
+
+/** Returns the hint of `grep` for `-w` without a format, and for a pattern that was parsed as a flag. */
+function searchHints({ fault, flag }: FlagError, command: TreeCommand): Detail[] {
+  if (command.node.name !== 'grep' || formatAfterDashO(command) !== undefined) return [];
+  if (flag === 'w') return wordFlagHint(command.flags);
+  if (fault !== 'bad-syntax' && fault !== 'unknown-shorthand') return [];
+  return [hint`write -- before a pattern that begins with a dash, and all flags before --`];
+}
 
 /** Returns a hint to use `--` if a word that was meant as an argument has been parsed as a flag. */
 function dashesHint({ fault, flag }: FlagError, { definition }: TreeCommand): Detail[] {

@@ -58,8 +58,12 @@ export function decryptValue(
   // object.
   const found = results.find(looksStored) ?? results[0];
   if (found !== undefined) return { value: found };
+  return { problem: wrongKeyProblem(by) };
+}
+
+export function wrongKeyProblem({ provider, key }: EncryptedBy): string {
   const moved = provider === 'aesgcm' ? ', or the value was copied from another etcd key' : '';
-  return { problem: `the key ${quote(key)} of ${provider} is the wrong key, or the value is damaged${moved}` };
+  return `the key ${quote(key)} of ${provider} is the wrong key, or the value is damaged${moved}`;
 }
 
 /** Returns undefined if the key is wrong or the payload is damaged. */

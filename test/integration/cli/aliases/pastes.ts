@@ -239,12 +239,21 @@ export const PASTES: readonly Paste[] = [
       judge(await desk.type(`journalctl() { false; }\n${await example(desk, 'doctor', /journalctl/)}`), false),
   },
   {
-    title: 'the search in keys and values',
-    covers: ['cli/program/help/recipes.ts', 'cli/browser/views/level.ts'],
+    title: "the browser's search in keys",
+    covers: ['cli/browser/views/level.ts'],
     expected: 'works',
     async run(desk) {
       await put(desk.main, '/found', 'TEXT');
-      const typed = await desk.type(commandIn(await desk.type('etcdctl grep'), /grep/).replace('PREFIX', '/'));
+      const typed = await desk.type('etcdctl ls / --recursive | grep -iFe FOUND');
+      return judge(typed, typed.text.includes('/found'));
+    },
+  },
+  {
+    title: 'the search in values',
+    expected: 'works',
+    async run(desk) {
+      await put(desk.main, '/found', 'TEXT');
+      const typed = await desk.type(commandIn(await desk.type('etcdctl get --help'), /grep/).replace('PREFIX', '/'));
       return judge(typed, typed.text.includes('/found'));
     },
   },
@@ -261,7 +270,7 @@ export const PASTES: readonly Paste[] = [
   },
   {
     title: 'the example that enables authentication',
-    covers: ['cli/commands/auth/enable.ts'],
+    covers: ['cli/commands/auth/enable.ts', 'cli/program/help/recipes.ts'],
     expected: 'works',
     run: (desk) => enableAuth(desk, false),
   },

@@ -120,7 +120,7 @@ it('wait KEY names a command that ends when the key exists', async () => {
 
 it('the help of get shows the search in values', async () => {
   expect((await runOffline('etcdctl', ['get', '--help'])).out).toContain(
-    'To search in values:\n  etcdctl export PREFIX --decode | grep -F TEXT\n',
+    'To search in values:\n  etcdctl grep -F TEXT PREFIX\n',
   );
 });
 

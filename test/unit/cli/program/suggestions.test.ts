@@ -19,7 +19,7 @@ describe('an unknown command', () => {
     ['etcdctl SET k v', 'put'],
     ['etcdctl help write', 'put'],
     ['etcdctl hashkv', 'endpoint hashkv'],
-    ['etcdctl GET k', 'del', 'get', 'put'],
+    ['etcdctl GET k', 'del', 'get', 'grep', 'put'],
     ['etcdctl member delete m1', 'remove'],
     ['etcdctl user rm alice', 'delete'],
     ['etcdctl lease create 5', 'grant'],

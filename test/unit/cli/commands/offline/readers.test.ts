@@ -16,6 +16,7 @@ const READERS: Readonly<Record<string, string>> = {
   'snapshot get': 'etcdutl snapshot get FILE a',
   'snapshot ls': 'etcdutl snapshot ls FILE',
   'snapshot du': 'etcdutl snapshot du FILE',
+  'snapshot grep': 'etcdutl snapshot grep FILE .',
   'snapshot history': 'etcdutl snapshot history FILE a',
   'snapshot diff': 'etcdutl snapshot diff SOUND FILE',
   'snapshot browse': 'etcdutl snapshot browse FILE --rev=0',

@@ -1,0 +1,129 @@
+import { etcdctl, explained, hint, prefixRange, TextError, warning } from '../../../base/index.ts';
+import {
+  compilePattern,
+  type Pattern,
+  searchKeys,
+  type SearchOptions,
+  type SelectedKey,
+} from '../../../operations/search/index.ts';
+import { hintAtSnapshot, hintAtWildcard } from '../../command-parts/argument-hints.ts';
+import { groupFlags } from '../../command-parts/key-reading.ts';
+import { keyBytes } from '../../command-parts/ranges.ts';
+import { defineTwins, type Origin, withKeySource, withListPrinter } from '../../command-parts/twins.ts';
+import { readEncryptionConfig } from '../../command-parts/values/encryption-config.ts';
+import { valueFlags } from '../../command-parts/values/flags.ts';
+import { UndecryptedValues } from '../../command-parts/values/undecrypted.ts';
+import { badArgs, commandError } from '../../errors/errors.ts';
+import { ExitCode } from '../../errors/exit-codes.ts';
+import { bool, type FlagValues } from '../../flags/index.ts';
+import type { Context } from '../../program/context.ts';
+import { countReport, selectedReport } from './report.ts';
+
+const flags = {
+  fixedStrings: bool(false, 'take the pattern as plain text', { short: 'F' }),
+  ignoreCase: bool(false, 'ignore the case of letters', { short: 'i' }),
+  wordRegexp: bool(false, 'match only whole words'),
+  filesWithMatches: bool(false, 'print only the keys that have a match', { short: 'l' }),
+  filesWithoutMatch: bool(false, 'print only the keys that have no match', { short: 'L' }),
+  count: bool(false, 'print only the number of selected keys', { short: 'c' }),
+  raw: bool(false, 'search the stored bytes as one line, without decoding or decrypting them'),
+  encryptionConfig: valueFlags.encryptionConfig,
+  rev: groupFlags.rev,
+} as const;
+
+interface Options extends Pick<SearchOptions, 'pattern' | 'isRaw' | 'selects'> {
+  readonly prefix: Uint8Array;
+  readonly counts: boolean;
+  readonly encryptionConfig: string;
+  readonly revision: bigint;
+}
+
+function patternOf(text: string, { fixedStrings, ignoreCase, wordRegexp }: FlagValues<typeof flags>): Pattern {
+  try {
+    return compilePattern(text, { isFixed: fixedStrings, ignoresCase: ignoreCase, isWord: wordRegexp });
+  } catch (error) {
+    if (!(error instanceof TextError)) throw error;
+    throw badArgs(`invalid pattern: ${error.message}`, [
+      hint`a pattern has the syntax of RE2. To search for the text as it is, add -F`,
+    ]);
+  }
+}
+
+/** Prints the keys as they are found, and returns their number. */
+function printKeys(context: Context, options: Options & Origin, pages: AsyncIterable<SelectedKey[]>): Promise<number> {
+  return withListPrinter(context, options, async (print) => {
+    // The widest cell determines the width of a table's column.
+    const isTable = context.settings.format === 'table';
+    const held: SelectedKey[][] = [];
+    let count = 0;
+    for await (const keys of pages) {
+      count += keys.length;
+      if (options.counts) continue;
+      if (isTable) held.push(keys);
+      else await print(selectedReport(keys));
+    }
+    if (options.counts) await print(countReport(count));
+    else if (isTable) await print(selectedReport(held.flat()));
+    return count;
+  });
+}
+
+async function run(context: Context, options: Options & Origin): Promise<number> {
+  const { prefix, path, selects } = options;
+  if (path === undefined) hintAtSnapshot(context, prefix, (file) => etcdctl`snapshot grep ${file} PATTERN`);
+  const range = prefixRange(prefix);
+  const encryption = await readEncryptionConfig(options.encryptionConfig);
+  const undecrypted = new UndecryptedValues();
+  const count = await withKeySource(context, { ...options, range }, (source) =>
+    printKeys(context, options, searchKeys(source, { ...options, range, encryption, onUndecrypted: undecrypted.add })),
+  );
+  if (undecrypted.count > 0) {
+    const text = `the search is incomplete: ${undecrypted.text}`;
+    // A match is certain anyway, but "none", a list of keys and a number would be taken for the whole answer.
+    if (count === 0 || selects !== 'lines') throw commandError(text, undecrypted.details);
+    context.report(explained(warning`${text}`, undecrypted.details));
+  }
+  if (count === 0 && path === undefined) hintAtWildcard(context, prefix);
+  return count > 0 ? ExitCode.Success : ExitCode.ConditionFalse;
+}
+
+const rules = `The pattern has the syntax of RE2. A Kubernetes object is searched as lines of the form
+"field.path: value", and the data of a Secret is decoded first. A match in a Secret shows only the key and the field, and a match
+in a binary value only the key. The exit code is 0 if a key was selected, and 8 if every value was searched and no key was selected.`;
+
+export const { command, snapshotCommand } = defineTwins({
+  name: 'grep',
+  argument: 'pattern',
+  cluster: {
+    long: `Search the values of all keys, or of the keys below a prefix, line by line. ${rules}`,
+    examples: [
+      "etcdctl grep 'db[0-9]' /app/",
+      'etcdctl grep -F --word-regexp 10.96.0.17 /registry/',
+      "etcdctl grep -l '^apiVersion: .*v1beta1' /registry/",
+      "etcdctl grep -L --raw '^k8s:enc:aescbc:v1:key2:' /registry/secrets/",
+      'etcdctl grep -L https /app/',
+    ],
+  },
+  snapshot: {
+    long: `Search the values in a snapshot or data directory, line by line. ${rules}`,
+    examples: ["etcdctl snapshot grep backup.db 'db[0-9]'", 'etcdctl snapshot grep backup.db -L https /app/'],
+  },
+  flags,
+  prints: () => ['report'],
+  options(prefix, values, { args: [pattern = ''] }): Options {
+    const { filesWithMatches, filesWithoutMatch, count, raw, encryptionConfig, rev } = values;
+    if (filesWithMatches && filesWithoutMatch) throw badArgs('-l and -L cannot be set at the same time, choose one');
+    if (raw && encryptionConfig !== '')
+      throw badArgs('--raw searches values as they are stored, so it cannot be combined with --encryption-config');
+    return {
+      pattern: patternOf(pattern, values),
+      prefix: keyBytes(prefix),
+      isRaw: raw,
+      selects: filesWithoutMatch ? 'others' : filesWithMatches || count ? 'matching' : 'lines',
+      counts: count,
+      encryptionConfig,
+      revision: rev > 0n ? rev : 0n,
+    };
+  },
+  run,
+});
