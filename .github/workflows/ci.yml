@@ -12,6 +12,10 @@ on:
 permissions:
   contents: read
 
+env:
+  # The folders whose files of the gate need nothing but Node.js.
+  WITHOUT_ETCD: test/unit/ test/integration/scenarios/ test/integration/server/embed/ test/integration/server/process/
+
 jobs:
   # The gate is one job. The full run has a job for each of its stages, except for real-node-1.16:
   # Kubernetes 1.16 needs cgroup v1, and the runners have only cgroup v2.
@@ -103,7 +107,7 @@ jobs:
       - run: npm ci
       - run: npm start
       - run: npm test
-      - run: npm run test:heavy
+      - run: npm run test:gate -- $WITHOUT_ETCD
 
   platform:
     strategy:
@@ -123,7 +127,7 @@ jobs:
       - run: npm ci
       - run: npm start
       - if: runner.os == 'macOS'
-        run: npm test && npm run test:heavy
+        run: npm test && npm run test:gate -- $WITHOUT_ETCD
       - run: npm run test:platform
       - run: npm run build:standalone
       - run: npm run test:platform -- dist/standalone

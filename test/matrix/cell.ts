@@ -5,7 +5,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { DEPTH } from '../support/depth.ts';
-import { GATE_STATES, GATE_STATES_OF_WRITERS } from '../tiers.ts';
 import { type Result, runInProcess, runProcess, stepVariables } from './execute.ts';
 import type { Job, Row, Rows } from './row.ts';
 import type { Route } from './routes.ts';
@@ -181,9 +180,10 @@ async function checkAlarms(row: NamedRow, state: Column, first: Checked[]): Prom
   expect(falseAlarm(second), describeResults(second)).toBeUndefined();
 }
 
-function gateStatesOf({ isVariant, changes, stores }: Row): readonly StateName[] {
-  if (isVariant) return ['healthy'];
-  return changes || stores ? [...GATE_STATES, ...GATE_STATES_OF_WRITERS] : GATE_STATES;
+function isInGate({ isVariant, changes, stores }: Row, name: StateName): boolean {
+  if (isVariant) return name === 'healthy';
+  const { inGate }: State = states[name];
+  return inGate === 'all' || (inGate === 'writers' && Boolean(changes || stores));
 }
 
 /** Defines a test for each selected cell. The commands that change nothing share the cluster of a state. */
@@ -196,7 +196,7 @@ export function testCells(
   const rows = Object.entries(table).map(([name, row]) => ({ ...row, name }));
   const applies = (row: NamedRow, state: StateName) =>
     (!row.isOffline || 'isLocal' in states[state]) &&
-    (DEPTH !== 'gate' || gateStatesOf(row).includes(state)) &&
+    (DEPTH !== 'gate' || isInGate(row, state)) &&
     (start !== embedded || !('needsRealEtcd' in states[state])) &&
     isSelected(row, state);
   const started = new Map<string, ReturnType<typeof runRows>>();

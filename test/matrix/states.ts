@@ -49,6 +49,11 @@ export interface State {
   readonly isLocal?: boolean;
   /** The state depends on how etcd's file grows. */
   readonly needsRealEtcd?: boolean;
+  /**
+   * The gate has only the states that are the most likely to cost data: for all commands, or for those that change a
+   * cluster or a file.
+   */
+  readonly inGate?: 'all' | 'writers';
   readonly enter?: (world: World) => Promise<unknown>;
   /** Runs the command as a process. `midway` is the number of a step in the middle of its work. */
   readonly run?: (world: World, line: string, midway: number) => Promise<Result[]>;
@@ -123,7 +128,7 @@ async function pauseAt(world: World, line: string, step: number, act: (pid: numb
 }
 
 export const states = {
-  healthy: { lacks: [], isLocal: true },
+  healthy: { inGate: 'all', lacks: [], isLocal: true },
   'member down': { lacks: ['members'], enter: killLast },
   // An alias still lists a member that was removed. In 'member down', the first endpoint is down too.
   'first endpoint down': {
@@ -138,6 +143,7 @@ export const states = {
     },
   },
   'member cut off': {
+    inGate: 'all',
     lacks: ['members', 'endpoints'],
     enter: (world) => isolateLast(world).then(() => untilLeaderless(world, 2)),
   },
@@ -190,6 +196,7 @@ export const states = {
     enter: (world) => world.restart(['past.db', 'past.db', 'past.db']),
   },
   'restored, and past the old revision': {
+    inGate: 'all',
     lacks: ['history'],
     replacesData: true,
     async enter(world) {
@@ -212,6 +219,7 @@ export const states = {
     run: async (world, line, step) => [await pauseAt(world, line, step, () => changeLeader(world))],
   },
   'killed midway, run again': {
+    inGate: 'writers',
     lacks: ['solitude'],
     isLocal: true,
     async run(world, line, step) {
@@ -220,6 +228,7 @@ export const states = {
     },
   },
   'twice at once': {
+    inGate: 'writers',
     lacks: ['solitude'],
     isLocal: true,
     async run(world, line, step) {
@@ -233,6 +242,7 @@ export const states = {
   },
   // A limit on the size of files makes writes fail as a full disk does, and needs no privileges.
   'full disk': {
+    inGate: 'all',
     lacks: ['disk'],
     isLocal: true,
     async run(world, line) {

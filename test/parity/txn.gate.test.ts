@@ -1,3 +1,4 @@
+// @also server-parity
 import { parity } from './harness/suite.ts';
 
 parity('txn');

@@ -14,6 +14,6 @@ export const uncovered: readonly { readonly bullets: readonly string[]; readonly
   {
     bullets: ['D-024', 'D-124', 'D-129'],
     reason:
-      "with -w table, Go's watch, lock and elect end where ours print a table and go on: test/integration/scenarios/formats.heavy.test.ts has them",
+      "with -w table, Go's watch, lock and elect end where ours print a table and go on: test/integration/scenarios/formats.gate.test.ts has them",
   },
 ];

@@ -1,3 +1,4 @@
+// @also real-node-1.16
 /**
  * Pastes each command that an incident prints under an alias for `kubectl exec -it`, with the real kubectl and etcd 3.3.
  * A command has to work, or to fail without changing anything. The tests build on each other.

@@ -1,3 +1,4 @@
+// @also real-node-1.16
 /**
  * A day of a kubeadm administrator whose cluster has etcd 3.3. The tests build on each other. The administrator is an
  * ordinary user with sudo, and uses the standalone build, which is also the program in the image.

@@ -1,3 +1,4 @@
+// @also real-node-1.16
 /** The end of a kubeadm cluster's first year. The tests build on each other. */
 import { execFileSync } from 'node:child_process';
 import { beforeAll, expect, it } from 'vitest';

@@ -1,3 +1,4 @@
+// @also real-node-1.16
 /** Each printed step of a restore is pasted under the real systemd and kubelet. Go's etcdctl then reads the data. */
 import { beforeEach, describe, expect, it } from 'vitest';
 import { BUILDS, describeOnNode, type RealNode, USER } from '../support/real-node/index.ts';

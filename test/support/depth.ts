@@ -1,9 +1,9 @@
 /**
  * How much a test run does, from the variable TEST_DEPTH.
  *
- * - `gate`: the gate's files in test/tiers.ts, with a share of some suites' cases. It is the default of the quick tests.
- * - `full`: every file. It is the default of the long tests.
- * - `soak`: every file on every release, with many more rounds. It takes hours, so it is run by hand on chosen files.
+ * - `gate`: one release of etcd, and a share of some suites' cases. `npm test` and `npm run test:gate` have this depth.
+ * - `full`: all cases. `npm run test:nightly` has this depth.
+ * - `soak`: every release, with many more rounds. It takes hours, so it is run by hand on chosen files.
  */
 const DEPTHS = ['gate', 'full', 'soak'] as const;
 

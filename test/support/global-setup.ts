@@ -7,9 +7,9 @@ import { checklist } from '../parity/checklist/index.ts';
 import { readRecord, RECORD_VARIABLE } from '../parity/harness/record.ts';
 import { summarise } from '../parity/harness/summary.ts';
 import { uncovered } from '../parity/uncovered.ts';
-import { SERVERS_PER_CORE } from '../tiers.ts';
 import { describeReleases } from './servers/binaries.ts';
 import { serveBudget } from './budget/budget.ts';
+import { SERVERS_PER_CORE } from './budget/share.ts';
 import { enterEnvironment } from './environment/create.ts';
 
 declare module 'vitest' {

@@ -4,7 +4,7 @@ import { dirname, join, relative } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { version } from '../../tools/project.ts';
 import { anchorOf } from '../../tools/site/anchors.ts';
-import { isHeavy, isListed, QUICK } from '../tiers.ts';
+import { tierOf } from '../tiers.ts';
 
 const pages = [
   'README.md',
@@ -66,7 +66,7 @@ it('each safety rule in docs/internals/architecture.md names a test that npm tes
   const [table = ''] =
     /(?<=^## Safety rules\n[^]*?\|---\|\n)(\|.*\n)+/m.exec(textOf('docs/internals/architecture.md')) ?? [];
   const hasQuickTest = (row: string): boolean =>
-    (row.match(/test\/[\w./-]+\.test\.ts/g) ?? []).some((file) => isListed(QUICK, file) && !isHeavy(file));
+    (row.match(/test\/[\w./-]+\.test\.ts/g) ?? []).some((file) => tierOf(file) === 'quick');
   expect(
     table
       .trimEnd()

@@ -6,7 +6,7 @@ import { basename, join } from 'node:path';
 import { type Metafile, type OutputFile, transform } from 'esbuild';
 import { AS_SCRIPT, bundle, external, FOR_NODE, POSITIONS_MAP, READABLE, replace } from './bundle.ts';
 
-/** The files that `etcdctl get` and `etcdutl version` import lazily. test/integration/package/start-up.test.ts checks them. */
+/** The files that `etcdctl get` and `etcdutl version` import lazily. test/integration/package/start-up.gate.test.ts checks them. */
 const SHORT_COMMANDS = {
   etcdctl: [
     'src/cli/commands/get/get.ts',

@@ -6,11 +6,11 @@ const files = ['src', 'test/unit'].flatMap((directory) =>
 );
 
 /**
- * A pattern also matches a test file whose name has marks such as `.heavy`. Throws if nothing matches, so that a folder which has
+ * A pattern also matches a test file whose name has marks such as `.gate`. Throws if nothing matches, so that a folder which has
  * moved does not drop out unnoticed.
  */
 export function matching(pattern: string): string[] {
-  const found = files.filter((path) => matchesGlob(path.replaceAll(/\.(timers|isolated|heavy)(?=\.)/g, ''), pattern));
+  const found = files.filter((path) => matchesGlob(path.replaceAll(/\.(timers|isolated|gate)(?=\.)/g, ''), pattern));
   if (found.length === 0) throw new Error(`no file matches ${pattern}`);
   return found;
 }

@@ -1,6 +1,6 @@
 /**
  * Builds every etcdctl, etcdutl and kubectl command that a message suggests. Interpolated values are quoted when
- * the command is printed. test/unit/cli/printed-commands.heavy.test.ts checks that the subcommands and flags in each template exist. Examples:
+ * the command is printed. test/unit/cli/printed-commands.gate.test.ts checks that the subcommands and flags in each template exist. Examples:
  *
  *     etcdctl`member add ${name} --learner --peer-urls=${urls}`
  *     etcdutl`salvage ${dataDir} ${{ walDir, allEntries }} --output=salvaged.db`

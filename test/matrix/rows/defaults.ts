@@ -19,9 +19,8 @@ export const WITHOUT_ROW = {
     ...below('user', 'add delete get grant-role list passwd revoke-role'),
   ],
   'is interactive and gives no verdict; test/integration/cli/browser has its faults': ['browse'],
-  'writes one key as put with a condition does, but needs an editor; test/slow/cli/edit-judge.test.ts has its faults': [
-    'edit',
-  ],
+  'writes one key as put with a condition does, but needs an editor; test/slow/cli/edit-judge.gate.test.ts has its faults':
+    ['edit'],
   'holds a key as lock does, until it is interrupted': ['elect'],
 };
 

@@ -39,7 +39,7 @@ export const FLAGS_WITHOUT_ROW: Readonly<Record<string, readonly string[]>> = {
     ...of('top', 'for'),
     ...of('doctor', 'objects'),
   ],
-  'decides by the content of the keys, in any state; test/integration/scenarios/write-back-guards.heavy.test.ts has the guards':
+  'decides by the content of the keys, in any state; test/integration/scenarios/write-back-guards.gate.test.ts has the guards':
     [...of('import, rollback', 'expired-leases include-locks')],
   'decides by the content of the keys, in any state; test/unit/cli/commands/edits/object-guards.test.ts has the guards':
     of(

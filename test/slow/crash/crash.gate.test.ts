@@ -1,3 +1,4 @@
+// @also standalone
 /**
  * Servers that are killed under load must keep every acknowledged write and agree on the data, and their watchers must
  * miss no event.

@@ -1,3 +1,4 @@
+// @also standalone
 /**
  * Uses three servers the way Kubernetes' API servers do: create-if-absent, guarded updates, paged lists at one
  * revision, watches with bookmarks, events with leases, and a compaction every two seconds. It takes a few seconds, and

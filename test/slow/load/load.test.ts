@@ -1,3 +1,4 @@
+// @also standalone
 /**
  * Tests one server with many clients, slow clients and clients that violate the protocol. A soak multiplies the
  * load by ten, to 1,000 connections with 10,000 watchers.

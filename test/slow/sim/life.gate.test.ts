@@ -8,7 +8,7 @@ import { byDepth, seeds } from '../../support/depth.ts';
 import { live, problemsOf } from './world/life.ts';
 import { QUICK_SEEDS, specOf } from './world/swarm.ts';
 
-it.each(seeds(byDepth({ full: 150, soak: 1000 })).slice(QUICK_SEEDS))(
+it.each(seeds(byDepth({ gate: 12, full: 150, soak: 1000 })).slice(QUICK_SEEDS))(
   'a simulated cluster with slow disks and faults keeps its invariants (seed %i)',
   async (seed) => {
     const life = await live(specOf(seed));
@@ -17,7 +17,7 @@ it.each(seeds(byDepth({ full: 150, soak: 1000 })).slice(QUICK_SEEDS))(
 );
 
 // Other faults usually depose such a leader again before its revocations have timed out.
-it.each(seeds(byDepth({ full: 20, soak: 200 })))(
+it.each(seeds(byDepth({ gate: 5, full: 20, soak: 200 })))(
   'a leader that is cut off while many leases expire, and then leads again, revokes no renewed lease (seed %i)',
   async (seed) => {
     const storm = { faults: ['isolate and return'], sources: 1, syncMs: 5, stallRate: 0 } as const;

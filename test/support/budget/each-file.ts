@@ -2,13 +2,13 @@
 import { relative } from 'node:path';
 import { aroundAll, aroundEach, expect, inject } from 'vitest';
 import { root } from '../../../tools/project.ts';
-import { serversOf } from '../../tiers.ts';
 import { type Claim, claimServers, ConcurrentTests } from './budget.ts';
+import { serversOf } from './share.ts';
 
 const NO_TIMEOUT = 0;
 
-const servers = serversOf(relative(root, expect.getState().testPath ?? ''));
-const claim = (): Claim => claimServers(inject('budget'), servers);
+const file = relative(root, expect.getState().testPath ?? '');
+const claim = (): Claim => claimServers(inject('budget'), serversOf(file));
 const concurrent = new ConcurrentTests(claim);
 
 aroundAll(async (runFile) => {

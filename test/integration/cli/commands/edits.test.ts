@@ -1,3 +1,4 @@
+// @also standalone
 /** The commands that change keys, as processes on real etcd: under an alias, for a restricted user, and in real editors. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, symlinkSync } from 'node:fs';

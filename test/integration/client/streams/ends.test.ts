@@ -1,3 +1,4 @@
+// @also standalone
 import { mkdir } from 'node:fs/promises';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { type EtcdRelease, findReleases } from '../../../support/servers/binaries.ts';
@@ -7,6 +8,10 @@ import { BEGINNING, GOES_ON, longCommands, type Outcome, Running, save } from '.
 import { type End, ends } from './ends.ts';
 import { FaultyProxy } from './faulty-proxy.ts';
 import { Scene } from './scene.ts';
+import { needsWholeMachine } from '../../../support/budget/share.ts';
+
+// Leases have to outlast the restarts of members, which take many times as long on a busy machine.
+needsWholeMachine();
 
 const OWN_ETCD = serverSubject();
 const SNAPSHOT = 'snapshot save';

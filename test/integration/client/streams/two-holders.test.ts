@@ -8,6 +8,10 @@ import { startCluster } from '../../../support/servers/etcd-server.ts';
 import { run } from '../../../support/processes/run.ts';
 import { subject } from '../../../support/processes/subject.ts';
 import { Scene } from './scene.ts';
+import { needsWholeMachine } from '../../../support/budget/share.ts';
+
+// Leases have to outlast the restarts of members, which take many times as long on a busy machine.
+needsWholeMachine();
 
 const SECONDS = byDepth({ full: 10, soak: 60 });
 

@@ -39,7 +39,7 @@ describeEtcd('a data directory of etcd', (release) => {
   it.for(TARGETS)(
     "migrating a data directory to %s (forced: %s) gives the same result as Go's etcdutl",
     async ([target, force], { skip }) => {
-      skip(release.series !== '3.7', 'needs etcdutl 3.7; recorded.heavy.test.ts compares with its recorded results');
+      skip(release.series !== '3.7', 'needs etcdutl 3.7; recorded.gate.test.ts compares with its recorded results');
       await cluster.members[0]!.stop();
       const [ours, theirs] = [join(scratch, `ours ${target}`), join(scratch, `theirs ${target}`)];
       for (const directory of [ours, theirs]) {

@@ -1,3 +1,4 @@
+// @also standalone
 /** Tests `doctor --local` for a stopped member, with real file systems and real file owners. */
 import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** Runs the programs in docs/guides/test-clusters.md. The program with `useCluster` is covered by use-cluster.test.ts. */
+/** Runs the programs in docs/guides/test-clusters.md. The program with `useCluster` is covered by use-cluster.quick.test.ts. */
 import { readFileSync } from 'node:fs';
 import { inspect } from 'node:util';
 import { runInThisContext } from 'node:vm';

@@ -56,7 +56,7 @@ void it('sandbox runs npm test beside a cluster with TLS, and passes on its exit
 });
 
 const onlyWindows = {
-  skip: !isWindows && 'other systems need no batch files: test/integration/server/embed/sandbox.heavy.test.ts',
+  skip: !isWindows && 'other systems need no batch files: test/integration/server/embed/sandbox.gate.test.ts',
 };
 
 void it('the command of a sandbox finds etcdctl and etcdutl by name', onlyWindows, () => {

@@ -1,5 +1,5 @@
 /**
- * Command lines with their expected table and YAML output. formats.heavy.test.ts tests all other commands with their help
+ * Command lines with their expected table and YAML output. formats.gate.test.ts tests all other commands with their help
  * examples.
  */
 import { expect } from 'vitest';

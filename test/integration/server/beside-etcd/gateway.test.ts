@@ -1,3 +1,4 @@
+// @also standalone
 /** Compares our JSON gateway with etcd's: the same request must get the same status and JSON from both. */
 import { execFile } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';

@@ -1,3 +1,4 @@
+// @also standalone
 /** Our server and real etcd, in one cluster or on one log. */
 import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';

@@ -1,3 +1,4 @@
+// @also standalone
 /** Whole members behind links that break. `ETCD_UNDER_TEST` chooses the build, whose HTTP code may differ from Node's. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';

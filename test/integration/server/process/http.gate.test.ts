@@ -1,3 +1,4 @@
+// @also standalone
 /**
  * HTTP, the JSON gateway and gRPC on the ports of a server process. Node.js and Bun each have an HTTP server of their own,
  * so this also runs with ETCD_UNDER_TEST set to the standalone file. etcd 3.7 passes it too.

@@ -1,3 +1,4 @@
+// @also standalone
 import { readFileSync, statSync } from 'node:fs';
 import { connect as connectTls } from 'node:tls';
 import { join } from 'node:path';

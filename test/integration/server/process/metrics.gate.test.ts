@@ -1,3 +1,4 @@
+// @also standalone
 /** Checks that /metrics uses etcd's metric names, and has the right values after some traffic. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Channel } from '../../../../src/protocol/grpc/index.ts';

@@ -1,3 +1,4 @@
+// @also standalone
 /** Probes and metrics must work with authentication enabled, because their requests carry no token. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Gateway } from '../../../support/servers/gateway.ts';

@@ -1,3 +1,4 @@
+// @also standalone
 import { once } from 'node:events';
 import { dirname } from 'node:path';
 import { connect } from 'node:tls';

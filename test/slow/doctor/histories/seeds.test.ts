@@ -27,5 +27,5 @@ for (const release of new Set([...found.slice(0, 1), ...found.slice(-1)]))
       const { ending, faults, diary } = await judge(release, history);
       endings.push(`${release.series} ${faults.length > 0 ? 'failed' : ending}`);
       const smallest = faults.length > 0 && SHRINKS ? await shrink(release, history) : history;
-      expect(faults, `${diary.join('\n')}\nadd to cases.test.ts: ${JSON.stringify(smallest)}`).toEqual([]);
+      expect(faults, `${diary.join('\n')}\nadd to cases.gate.test.ts: ${JSON.stringify(smallest)}`).toEqual([]);
     });

@@ -53,7 +53,7 @@ const NOT_RECORDED: Partial<Record<RuleName, { reason: string; level: string; ms
     msg: 'discovery failed: error validating peerURLs {ClusterID:1}: PeerURLs: no match found for existing member (2, [http://b:2380]), last resolver error (failed to resolve "http://b:2380" (lookup b on 127.0.0.1:53: no such host))',
   },
   'started-over-quota': {
-    reason: 'it needs two lines, which test/unit/cli/commands/doctor-verdict.timers.heavy.test.ts has',
+    reason: 'it needs two lines, which test/unit/cli/commands/doctor-verdict.timers.gate.test.ts has',
     level: 'info',
     msg: '',
   },

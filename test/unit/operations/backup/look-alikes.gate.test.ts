@@ -1,6 +1,6 @@
 /**
  * Builds pairs of a healthy and a failed backup job that leave the same folder. No check can pass the first and fail the
- * second, so these folders are the exceptions of months.heavy.test.ts.
+ * second, so these folders are the exceptions of months.gate.test.ts.
  */
 import { describe, expect, it, vi } from 'vitest';
 import { ADVICE, type Failure, type Folder, folderOf, HOUR, Job, MINUTE, useStrictCheck } from './job-model.ts';

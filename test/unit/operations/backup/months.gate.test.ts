@@ -88,7 +88,7 @@ function earliestMsOf({ startMs }: Run, { scheme, zone, checkZone, isCopied }: S
 
 /**
  * Returns the findings that a healthy job cannot avoid in a situation, because a failed job can leave exactly the same
- * folder. look-alikes.heavy.test.ts builds such a failed job for each case.
+ * folder. look-alikes.gate.test.ts builds such a failed job for each case.
  */
 function exceptionsIn(situation: Situation): Exception[] {
   const { scheme, release, twin, jobs, nowMs, isCopied } = situation;

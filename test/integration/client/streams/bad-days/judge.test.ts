@@ -15,6 +15,10 @@ import { eventually, until } from '../../../../support/until.ts';
 import { Scene } from '../scene.ts';
 import { type Condition, CONDITIONS, type Day, GOOD_DAY } from './conditions.ts';
 import { type Cell, EVENTS, type Job, JOBS, LAST_KEY, OBSERVED_SECONDS, WATCHED } from './jobs.ts';
+import { needsWholeMachine } from '../../../../support/budget/share.ts';
+
+// Leases have to outlast the restarts of members, which take many times as long on a busy machine.
+needsWholeMachine();
 
 vi.setConfig({ testTimeout: 300_000 });
 

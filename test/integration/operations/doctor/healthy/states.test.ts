@@ -30,6 +30,10 @@ import {
 } from './set-ups.ts';
 import { besideOtherData } from './beside-data.ts';
 import { logging, one, restore, type State, three } from './state.ts';
+import { needsWholeMachine } from '../../../../support/budget/share.ts';
+
+// A plain `doctor` judges the speed of the disk and the members.
+needsWholeMachine();
 
 /** From outside, and on the node of the first host. */
 const bothWays = (scene: Scene, ...hosts: [Host, ...Host[]]): string[][] => [

@@ -50,6 +50,7 @@ describeIncidents("certificates other than the caller's", [
   },
   {
     cause: 'a peer certificate without the use clientAuth, from outside',
+    isNightly: true,
     code: 'certificate-wrong-use',
     ...replaced(
       'm2/peer',
@@ -61,6 +62,7 @@ describeIncidents("certificates other than the caller's", [
   },
   {
     cause: 'a cluster that has ended at a restart because its peer certificates expired, from outside',
+    isNightly: true,
     code: 'certificate-expired',
     async build(scene) {
       const hosts = await secured(scene, 3);
@@ -77,6 +79,7 @@ describeIncidents("certificates other than the caller's", [
   },
   {
     cause: 'a node whose authority was made anew without its certificates',
+    isNightly: true,
     code: 'certificate-untrusted',
     async build(scene) {
       await secured(scene, 1);
@@ -92,6 +95,7 @@ describeIncidents("certificates other than the caller's", [
   },
   {
     cause: 'a server certificate without the use clientAuth, which the JSON gateway needs',
+    isNightly: true,
     code: 'certificate-wrong-use',
     ...replaced(
       'm1/server',
@@ -103,6 +107,7 @@ describeIncidents("certificates other than the caller's", [
   },
   {
     cause: 'a peer certificate without the address from which the member connects',
+    isNightly: true,
     code: 'certificate-wrong-host',
     async build(scene) {
       await secured(scene, 3);
@@ -113,6 +118,7 @@ describeIncidents("certificates other than the caller's", [
   },
   {
     cause: 'keys that do not belong to their certificates, without blaming the other members',
+    isNightly: true,
     code: 'certificate-key-mismatch',
     async build(scene) {
       await secured(scene, 3);
@@ -129,6 +135,7 @@ describeIncidents("certificates other than the caller's", [
   },
   {
     cause: 'a renewed authority that the running member has not read',
+    isNightly: true,
     code: 'certificate-not-in-use',
     async build(scene) {
       await secured(scene, 1);
@@ -142,6 +149,7 @@ describeIncidents("certificates other than the caller's", [
   },
   {
     cause: "an authority's file that is newer than the process, on a node without clients' certificates",
+    isNightly: true,
     code: 'certificate-not-in-use',
     async build(scene) {
       await secured(scene, 1);
@@ -164,6 +172,7 @@ describeIncidents("certificates other than the caller's", [
   },
   {
     cause: 'a renewed certificate in a file that only the definition names',
+    isNightly: true,
     code: 'certificate-not-in-use',
     async build(scene) {
       await secured(scene, 1);

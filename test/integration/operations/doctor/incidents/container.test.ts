@@ -1,3 +1,4 @@
+// @also standalone
 /** The data directory is in the writable layer of etcd's container. A folder and entries in `/proc` stand for that container. */
 import { rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';

@@ -2,6 +2,10 @@
 import { describeIncidents } from './incident.ts';
 import { metricOf, restart, throttle, times, withClient } from './load.ts';
 import { endpointsOf } from './scene.ts';
+import { needsWholeMachine } from '../../../../support/budget/share.ts';
+
+// `doctor` times the answers of a member that the test pauses.
+needsWholeMachine();
 
 const KEY = Buffer.from('a');
 

@@ -1,3 +1,4 @@
+// @also standalone
 /** Failures of one member or of a client, which the state of the cluster or of the node shows. */
 import { spawn } from 'node:child_process';
 import { copyFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs';

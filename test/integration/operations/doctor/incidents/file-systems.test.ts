@@ -1,3 +1,4 @@
+// @also standalone
 /** Fixes that move data from one file system to another. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync } from 'node:fs';

@@ -7,13 +7,14 @@ import { findReleases, SERIES, type Series } from '../../../../support/servers/b
 import { DEPTH } from '../../../../support/depth.ts';
 import { describeReleases } from '../../../../support/servers/describe-etcd.ts';
 import { printedCommands } from '../../../../support/printed-commands.ts';
-import { GATE_INCIDENTS } from '../../../../tiers.ts';
 import { fixOn } from './read-screen.ts';
 import { type Diagnosis, type Entry, type Host, Scene } from './scene.ts';
 
 export interface Incident {
   /** Completes the test title "doctor names and cures …". */
   readonly cause: string;
+  /** Set if the gate leaves the incident to the nightly run, although it runs the incident's file. */
+  readonly isNightly?: true;
   /** The code of the finding whose fix comes first. */
   readonly code: string;
   /** The releases on which the incident cannot be built, each with the reason. */
@@ -143,7 +144,7 @@ async function checkIncident(incident: Incident, scene: Scene): Promise<void> {
 
 /** @param title the kind of incident, such as "a member does not join" */
 export function describeIncidents(title: string, all: readonly Incident[]): void {
-  const incidents = all.filter(({ cause }) => DEPTH !== 'gate' || GATE_INCIDENTS.includes(cause));
+  const incidents = all.filter(({ isNightly }) => DEPTH !== 'gate' || !isNightly);
   if (incidents.length === 0) return;
   describe(title, () => {
     describeReleases(releases(), 'etcd', (release) => {

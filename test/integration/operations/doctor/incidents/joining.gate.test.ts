@@ -43,6 +43,7 @@ describeIncidents('a member does not join, or the cluster never forms', [
   },
   {
     cause: 'a second voter that cannot run at its peer URL',
+    isNightly: true,
     code: 'member-not-started',
     build: async (scene) => [endpointsOf((await withAddedVoter(scene))[0])],
     cure: async (scene, fix) => {
@@ -53,6 +54,7 @@ describeIncidents('a member does not join, or the cluster never forms', [
   },
   {
     cause: 'a new member that was started with the state new',
+    isNightly: true,
     code: 'wrong-cluster',
     build: async (scene) => {
       const [first, second] = await withAddedVoter(scene);
@@ -65,6 +67,7 @@ describeIncidents('a member does not join, or the cluster never forms', [
   },
   {
     cause: 'a new member that was started with the state new, when only that member is asked',
+    isNightly: true,
     code: 'wrong-cluster',
     build: async (scene) => {
       const [first, second] = await withAddedVoter(scene);
@@ -77,6 +80,7 @@ describeIncidents('a member does not join, or the cluster never forms', [
   },
   {
     cause: 'a new member with the data of an old cluster',
+    isNightly: true,
     code: 'wrong-cluster',
     build: async (scene) => {
       scene.host(2).start();
@@ -95,6 +99,7 @@ describeIncidents('a member does not join, or the cluster never forms', [
   },
   {
     cause: 'a new member whose --initial-cluster differs from the member list',
+    isNightly: true,
     code: 'member-not-started',
     build: async (scene) => {
       const [first, second] = await withAddedVoter(scene);
@@ -127,6 +132,7 @@ describeIncidents('a member does not join, or the cluster never forms', [
   },
   {
     cause: 'a member that was permanently removed',
+    isNightly: true,
     code: 'endpoint-unreachable',
     build: async (scene) => {
       const [first, second, third] = await scene.three();
@@ -140,6 +146,7 @@ describeIncidents('a member does not join, or the cluster never forms', [
   },
   {
     cause: 'a member that waits for two others that were not started',
+    isNightly: true,
     code: 'no-leader',
     build: async (scene) => {
       scene.host(1).start({ 'initial-cluster': initialCluster([1, 2, 3].map((number) => scene.host(number))) });
@@ -153,6 +160,7 @@ describeIncidents('a member does not join, or the cluster never forms', [
   },
   {
     cause: 'members that were first started with different tokens',
+    isNightly: true,
     code: 'initial-cluster-differs',
     build: async (scene) => {
       const hosts = [1, 2, 3].map((number) => scene.host(number));
@@ -170,6 +178,7 @@ describeIncidents('a member does not join, or the cluster never forms', [
   },
   {
     cause: 'a member that its peers cannot reach',
+    isNightly: true,
     code: 'peer-url-unreachable',
     notOn: { '3.3': 'the member works through its own connections, and 3.3 has no metric of the connections to it' },
     build: async (scene) => {
@@ -187,6 +196,7 @@ describeIncidents('a member does not join, or the cluster never forms', [
   },
   {
     cause: 'a member whose process hangs',
+    isNightly: true,
     code: 'member-unreachable',
     build: async (scene) => {
       const [first, , third] = await scene.three();

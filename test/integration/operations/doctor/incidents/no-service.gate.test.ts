@@ -9,6 +9,7 @@ import { endpointsOf, eventually } from './scene.ts';
 describeIncidents('a member cannot serve its clients', [
   {
     cause: 'a member that advertises localhost to clients on other hosts',
+    isNightly: true,
     code: 'client-url-local',
     build: async (scene) => {
       const host = scene.host(1);

@@ -44,6 +44,7 @@ function apiServerSince(scene: Scene, host: Host, timeMs: number): void {
 describeIncidents('on its node, a member does not join', [
   {
     cause: 'a new member that was started with the state new',
+    isNightly: true,
     code: 'cluster-state-new',
     build: async (scene) => {
       const [first, second] = await withAddedMember(scene);
@@ -70,6 +71,7 @@ describeIncidents('on its node, a member does not join', [
   },
   {
     cause: 'a new member whose --initial-cluster has a member too many',
+    isNightly: true,
     code: 'initial-cluster-differs',
     build: async (scene) => {
       const [first, second] = await withAddedMember(scene);
@@ -82,6 +84,7 @@ describeIncidents('on its node, a member does not join', [
   },
   {
     cause: 'a new member that nobody has added',
+    isNightly: true,
     code: 'member-not-added',
     build: async (scene) => {
       const [first, second] = [await scene.one(), scene.host(2)];
@@ -105,6 +108,7 @@ describeIncidents('on its node, a member does not join', [
   },
   {
     cause: 'a wiped member that was started with the state existing',
+    isNightly: true,
     code: 'data-lost',
     build: async (scene) => {
       const hosts = await scene.three();
@@ -121,6 +125,7 @@ describeIncidents('on its node, a member does not join', [
   },
   {
     cause: 'a member that was removed',
+    isNightly: true,
     code: 'member-removed',
     build: async (scene) => {
       const [first, , third] = await scene.three();
@@ -133,6 +138,7 @@ describeIncidents('on its node, a member does not join', [
   },
   {
     cause: 'a member that is only stopped',
+    isNightly: true,
     code: 'member-stopped',
     build: async (scene) => {
       const host = await scene.one();
@@ -146,6 +152,7 @@ describeIncidents('on its node, a member does not join', [
 describeIncidents('on its node, the state after a restore', [
   {
     cause: 'a member that is listed at localhost, as after a restore without flags',
+    isNightly: true,
     code: 'peer-url-differs',
     build: async (scene) => {
       const host = await scene.one();
@@ -157,6 +164,7 @@ describeIncidents('on its node, the state after a restore', [
   },
   {
     cause: 'an API server that was not restarted',
+    isNightly: true,
     code: 'api-server-not-restarted',
     build: async (scene) => {
       const host = await scene.one();
@@ -169,6 +177,7 @@ describeIncidents('on its node, the state after a restore', [
   },
   {
     cause: 'an API server that calls an etcd that is gone',
+    isNightly: true,
     code: 'api-server-without-etcd',
     build: async (scene) => {
       const args = onNode(scene, await scene.one());
@@ -195,6 +204,7 @@ describeIncidents('on its node, the state after a restore', [
   },
   {
     cause: 'a definition that the process has not got',
+    isNightly: true,
     code: 'definition-differs',
     build: async (scene) => onNode(scene, await scene.one(), { 'snapshot-count': '5000' }),
     ...followOn(1),
@@ -214,6 +224,7 @@ describeIncidents('on its node, the state after a restore', [
 describeIncidents("on its node, a node's address changed", [
   {
     cause: 'a definition with the old address',
+    isNightly: true,
     code: 'address-not-on-node',
     build: async (scene) => {
       const host = await scene.one();
@@ -229,6 +240,7 @@ describeIncidents("on its node, a node's address changed", [
   },
   {
     cause: 'a member list with the old address of a stopped member',
+    isNightly: true,
     code: 'peer-url-differs',
     build: async (scene) => {
       const [, , third] = await scene.three();
@@ -241,6 +253,7 @@ describeIncidents("on its node, a node's address changed", [
   },
   {
     cause: 'a member list with the old address',
+    isNightly: true,
     code: 'peer-url-differs',
     build: async (scene) => {
       const [, , third] = await scene.three();

@@ -44,6 +44,7 @@ describeIncidents('the state after a plain restore, or a first start without con
   },
   {
     cause: 'three restored clusters that are all listed at localhost',
+    isNightly: true,
     code: 'separate-clusters',
     build: async (scene) => {
       await restorePlainly(scene, allThree(scene), DEFAULT_PEER_URL);
@@ -53,6 +54,7 @@ describeIncidents('the state after a plain restore, or a first start without con
   },
   {
     cause: "three restored clusters, of which the kept cluster is listed at another host's peer URL",
+    isNightly: true,
     code: 'separate-clusters',
     build: async (scene) => {
       await restorePlainly(scene, allThree(scene), scene.host(3).peerUrl);
@@ -62,6 +64,7 @@ describeIncidents('the state after a plain restore, or a first start without con
   },
   {
     cause: 'three idle clusters that a package has started with the same flags',
+    isNightly: true,
     code: 'separate-clusters',
     build: async (scene) => {
       const { peerUrl, clientUrl } = scene.host(1);
@@ -83,6 +86,7 @@ describeIncidents('the state after a plain restore, or a first start without con
   },
   {
     cause: 'a member that --force-new-cluster has split from two others',
+    isNightly: true,
     code: 'separate-clusters',
     build: async (scene) => {
       const [first, second, third] = await scene.three();
@@ -103,6 +107,7 @@ describeIncidents('the state after a plain restore, or a first start without con
   },
   {
     cause: 'a member that is listed at localhost',
+    isNightly: true,
     code: 'peer-url-differs',
     build: async (scene) => {
       await restorePlainly(scene, [scene.host(1)], DEFAULT_PEER_URL);
@@ -114,6 +119,7 @@ describeIncidents('the state after a plain restore, or a first start without con
 describeIncidents("a node's address changed", [
   {
     cause: 'a member list that has the old address of a member',
+    isNightly: true,
     code: 'peer-url-differs',
     build: async (scene) => {
       const [first, , third] = await scene.three();
