@@ -7,27 +7,25 @@ import { build, type Plugin, transform } from 'esbuild';
 import { matching } from './files.ts';
 
 const SOURCES: string[] = JSON.parse(readFileSync('tools/mutation/stryker.config.json', 'utf8')).mutate;
-const TESTS = [
-  'test/unit/operations/backup/check/*.test.ts',
-  // The simulation of months of backups takes over a minute, which is too long to repeat for each mutant.
-  // The test of dry runs needs vi.mock, which mocha lacks.
-  'test/unit/operations/{backup,glob,mirror,rollback,export-import,guarded-writer}/!(months|dry-run).test.ts',
-  'test/unit/offline/snapshot/{access,bootstrap*,failing-disk,hash-kv,locked-database,membership,restore*,status,verify}.test.ts',
-  'test/unit/offline/rescue/decide-*.test.ts',
-  'test/unit/cli/connection/contexts/*.test.ts',
-  'test/unit/operations/doctor/causes/{endings,restart-loop}.test.ts',
-  'test/unit/operations/doctor/histories.test.ts',
-  'test/unit/host/etcd-log/*.test.ts',
-  'test/unit/storage/wal/*.test.ts',
-  'test/unit/server/member/{append-*,disk-log-store,driver,proposals,raft-config,reopen-log,stall-detector,superseded,ticker}.test.ts',
-  'test/unit/server/member/{crashes,durability,former-leader,lost-files,restart,slow-disk}.test.ts',
-  // Much of the code is tested through its commands. These tests are slower, so they come last.
-  'test/unit/cli/commands/edits/*.test.ts',
-  'test/unit/cli/commands/doctor-{log-excerpts,log-runs,verdict}.test.ts',
-  'test/unit/cli/commands/snapshot/*.test.ts',
-  'test/unit/cli/commands/offline/{*backup*,restore*,verify}.test.ts',
-  'test/unit/cli/commands/{deleted-objects,export-import,make-mirror-sides,rollback*}.test.ts',
+const FOLDERS = [
+  'test/unit/operations/{backup,backup/check,glob,mirror,rollback,export-import,guarded-writer}',
+  'test/unit/host/etcd-log',
+  'test/unit/storage/wal',
+  'test/unit/cli/{connection/contexts,commands/edits,commands/snapshot}',
 ];
+
+/** The tests of these folders and the files that ask to join, without the files that ask to be left out. */
+function chosenTests(): string[] {
+  const inFolders = new Set(FOLDERS.flatMap((folder) => matching(`${folder}/*.test.ts`)));
+  const chosen = matching('test/unit/**/*.test.ts').filter((path) => {
+    const text = readFileSync(path, 'utf8');
+    return inFolders.has(path) ? !/^\/\/ @not mutation: /m.test(text) : /^\/\/ @also mutation$/m.test(text);
+  });
+  // Much of the code is tested through its commands. These tests are slower, so they come last.
+  const isCommand = (path: string): number => Number(path.startsWith('test/unit/cli/commands/'));
+  return chosen.toSorted((one, other) => isCommand(one) - isCommand(other));
+}
+
 const ADAPTER = resolve('tools/mutation/vitest-on-mocha.ts');
 
 const forMocha: Plugin = {
@@ -52,7 +50,7 @@ const entry = [
   `import './test/support/seed.ts';`,
   // Load all sources before the first test, so that Stryker can identify the code that runs only at load time.
   ...SOURCES.flatMap(matching).map((path) => `import './${path}';`),
-  ...TESTS.flatMap(matching).map((path) => `await describeFile('${path}', () => import('./${path}'));`),
+  ...chosenTests().map((path) => `await describeFile('${path}', () => import('./${path}'));`),
 ];
 
 await build({

@@ -5,12 +5,9 @@ const files = ['src', 'test/unit'].flatMap((directory) =>
   readdirSync(directory, { recursive: true, encoding: 'utf8' }).map((name) => `${directory}/${name}`),
 );
 
-/**
- * A pattern also matches a test file whose name has marks such as `.gate`. Throws if nothing matches, so that a folder which has
- * moved does not drop out unnoticed.
- */
+/** Throws if nothing matches, so that a folder which has moved does not drop out unnoticed. */
 export function matching(pattern: string): string[] {
-  const found = files.filter((path) => matchesGlob(path.replaceAll(/\.(timers|isolated|gate)(?=\.)/g, ''), pattern));
+  const found = files.filter((path) => matchesGlob(path, pattern));
   if (found.length === 0) throw new Error(`no file matches ${pattern}`);
   return found;
 }

@@ -1,3 +1,4 @@
+// @also mutation
 import { describe, expect, it } from 'vitest';
 import { runCli, runOffline } from '../../../support/cli.ts';
 import { stream } from '../../../support/fakes/fake-client.ts';

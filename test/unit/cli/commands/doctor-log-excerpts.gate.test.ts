@@ -1,3 +1,4 @@
+// @also mutation
 /** What `doctor --log` says about excerpts, which are cut, lack levels and years, or come from another program. */
 import { describe, expect, it } from 'vitest';
 import { ClientError } from '../../../../src/client/index.ts';

@@ -1,3 +1,4 @@
+// @also mutation
 /** How `doctor --log` follows one member through its runs: its names, its zone, its counter and its cured alarms. */
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { runCli } from '../../../support/cli.ts';

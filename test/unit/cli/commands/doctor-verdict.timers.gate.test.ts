@@ -1,3 +1,4 @@
+// @also mutation
 /** `doctor --log` keeps three questions apart: the state at the end, the conditions that stand, and what has happened. */
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { runCli } from '../../../support/cli.ts';

@@ -1,3 +1,4 @@
+// @also mutation
 import { expect, it } from 'vitest';
 import { runCli } from '../../../support/cli.ts';
 import { printedCommands } from '../../../support/printed-commands.ts';

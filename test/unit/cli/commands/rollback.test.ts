@@ -1,3 +1,4 @@
+// @also mutation
 import { expect, it } from 'vitest';
 import { ClientError } from '../../../../src/client/index.ts';
 import { runCli } from '../../../support/cli.ts';

@@ -1,3 +1,4 @@
+// @also mutation
 import { describe, expect, it } from 'vitest';
 import {
   decideRepair,

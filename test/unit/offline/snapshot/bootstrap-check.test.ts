@@ -1,3 +1,4 @@
+// @also mutation
 import { describe, expect, it } from 'vitest';
 import type { LogEvent } from '../../../../src/base/index.ts';
 import { checkBootstrap } from '../../../../src/offline/snapshot/restore/bootstrap-check.ts';

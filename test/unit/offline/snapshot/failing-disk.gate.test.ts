@@ -1,3 +1,4 @@
+// @also mutation
 /** Exhaustive tests of restore, which are too slow for mutation testing. */
 import { beforeEach, describe, expect, it } from 'vitest';
 import { FileError } from '../../../../src/base/index.ts';

@@ -1,3 +1,4 @@
+// @also mutation
 import { assert, property } from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { crc32c } from '../../../../src/base/crc32c.ts';

@@ -1,3 +1,4 @@
+// @also mutation
 /** Uses real files, because the guards depend on hard links and on files that stay open after they are replaced. */
 import {
   closeSync,

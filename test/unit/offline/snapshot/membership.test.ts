@@ -1,3 +1,4 @@
+// @also mutation
 import { describe, expect, it } from 'vitest';
 import { memberStoreJson } from '../../../../src/offline/snapshot/member-store.ts';
 import { formatId } from '../../../../src/base/etcd/member-ids.ts';

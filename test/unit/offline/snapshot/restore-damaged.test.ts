@@ -1,3 +1,4 @@
+// @also mutation
 import { expect, it } from 'vitest';
 import { onRelease } from '../../../../src/base/index.ts';
 import { restoreMember } from '../../../../src/offline/snapshot/index.ts';

@@ -1,3 +1,4 @@
+// @also mutation
 /** Every member that has first started with the default peer URL has the same ID. */
 import { expect, it } from 'vitest';
 import { onRelease } from '../../../../src/base/index.ts';

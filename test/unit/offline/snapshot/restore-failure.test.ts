@@ -1,3 +1,4 @@
+// @also mutation
 import { beforeEach, describe, expect, it } from 'vitest';
 import { DATA, DATABASE, RestoreBench, SNAPSHOT } from './restore-bench.ts';
 import { contentOf, databaseBytes, withDigest } from './sample-snapshot.ts';

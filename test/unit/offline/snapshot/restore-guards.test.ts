@@ -1,3 +1,4 @@
+// @also mutation
 import { expect, it } from 'vitest';
 import { isRestoreUnfinished } from '../../../../src/offline/snapshot/index.ts';
 import { writePlaceholder } from '../../../../src/offline/snapshot/member-files/placeholder.ts';

@@ -1,3 +1,4 @@
+// @also mutation
 import { describe, expect, it } from 'vitest';
 import { FileError, onRelease } from '../../../../src/base/index.ts';
 import { restoreMember } from '../../../../src/offline/snapshot/index.ts';

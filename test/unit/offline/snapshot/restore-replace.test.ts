@@ -1,3 +1,4 @@
+// @also mutation
 import { dirname } from 'node:path';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { NOT_LOCKED } from '../../../../src/base/files/file-lock.ts';

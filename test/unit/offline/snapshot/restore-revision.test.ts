@@ -1,3 +1,4 @@
+// @also mutation
 import { beforeEach, describe, expect, it } from 'vitest';
 import { onRelease } from '../../../../src/base/index.ts';
 import {

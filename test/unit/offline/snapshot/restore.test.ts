@@ -1,3 +1,4 @@
+// @also mutation
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { LogEvent } from '../../../../src/base/index.ts';
 import { Checker, Database } from '../../../../src/storage/bbolt/index.ts';

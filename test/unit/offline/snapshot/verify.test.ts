@@ -1,3 +1,4 @@
+// @also mutation
 import { createHash } from 'node:crypto';
 import { assert, property, nat } from 'fast-check';
 import { describe, expect, it } from 'vitest';

@@ -1,3 +1,4 @@
+// @not mutation: mocha lacks vi.mock
 import { expect, it } from 'vitest';
 import { listBackups, parsePeriod, type Retention } from '../../../../src/operations/backup/index.ts';
 import { BackupBench, flipped } from './bench.ts';

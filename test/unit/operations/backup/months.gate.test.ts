@@ -1,3 +1,4 @@
+// @not mutation: the simulation is too long to repeat for each mutant
 /** Simulates months of nightly backups with failures, and compares the verdicts with what the simulation knows. */
 import { expect, it, vi } from 'vitest';
 import type { BackupCheck } from '../../../../src/operations/backup/check/index.ts';

@@ -1,3 +1,4 @@
+// @also mutation
 /** How the log, the supervisor's records, the process and the member's answer combine into its runs and its state. */
 import { describe, expect, it } from 'vitest';
 import type { SupervisedRun } from '../../../../src/host/machine/facts/index.ts';

@@ -1,3 +1,4 @@
+// @not mutation: mocha lacks vi.mock
 import { expect, it, vi } from 'vitest';
 import { runCli } from '../../../support/cli.ts';
 import { KeyStore } from '../../../support/fakes/key-store.ts';

@@ -1,3 +1,4 @@
+// @also mutation
 import { expect, it } from 'vitest';
 import { AppendQueue } from '../../../../src/server/member/consensus/append-queue.ts';
 import { type Append, LogStorage } from '../../../../src/server/member/consensus/log-store.ts';

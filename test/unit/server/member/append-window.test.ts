@@ -1,3 +1,4 @@
+// @also mutation
 import { describe, expect, it } from 'vitest';
 import { VirtualClock } from '../../../../src/base/time/virtual-clock.ts';
 import { AppendWindow } from '../../../../src/server/member/consensus/append-window.ts';

@@ -1,3 +1,4 @@
+// @also mutation
 /** A member is killed or loses power at the moments at which its log, its snapshots and its database disagree. */
 import { afterEach, describe, expect, it } from 'vitest';
 import { TxnRequest } from '../../../../src/protocol/wire/gen/rpc/kv.ts';

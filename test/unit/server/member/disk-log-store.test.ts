@@ -1,3 +1,4 @@
+// @also mutation
 import { describe, expect, it, vi } from 'vitest';
 import { DiskLogStore, fromDisk } from '../../../../src/server/member/consensus/disk-log-store.ts';
 import { LogStorage } from '../../../../src/server/member/consensus/log-store.ts';

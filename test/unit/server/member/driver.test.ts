@@ -1,3 +1,4 @@
+// @also mutation
 import { describe, expect, it, vi } from 'vitest';
 import { VirtualClock } from '../../../../src/base/time/virtual-clock.ts';
 import { type DriverEvents, RaftDriver } from '../../../../src/server/member/consensus/driver.ts';

@@ -1,3 +1,4 @@
+// @also mutation
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Member } from '../../../../src/server/member/index.ts';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';

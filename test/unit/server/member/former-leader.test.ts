@@ -1,3 +1,4 @@
+// @also mutation
 /** A leader that was paused or cut off does not know at once that it has a successor. */
 import { afterEach, describe, expect, it } from 'vitest';
 import { MemberClock } from '../../../../src/embed/member-clock.ts';

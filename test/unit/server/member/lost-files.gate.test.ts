@@ -1,3 +1,4 @@
+// @also mutation
 import { afterEach, describe, expect, it } from 'vitest';
 import type { LogEvent } from '../../../../src/base/index.ts';
 import { Member } from '../../../../src/server/member/index.ts';

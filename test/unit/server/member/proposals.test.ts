@@ -1,3 +1,4 @@
+// @also mutation
 import { expect, it } from 'vitest';
 import { VirtualClock } from '../../../../src/base/time/virtual-clock.ts';
 import { type Proposal, Proposals } from '../../../../src/server/member/consensus/proposals.ts';

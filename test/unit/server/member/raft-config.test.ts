@@ -1,3 +1,4 @@
+// @also mutation
 import { expect, it } from 'vitest';
 import type { LogEvent } from '../../../../src/base/index.ts';
 import { VirtualClock } from '../../../../src/base/time/virtual-clock.ts';

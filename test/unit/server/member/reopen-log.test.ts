@@ -1,3 +1,4 @@
+// @also mutation
 import { expect, it } from 'vitest';
 import { makeDirectoriesDurably } from '../../../../src/base/files/directories.ts';
 import type { LogStore } from '../../../../src/server/member/consensus/log-store.ts';

@@ -1,3 +1,4 @@
+// @also mutation
 /** A member starts on files that a crash or an operator has left in an unusual state. */
 import { afterEach, expect, it } from 'vitest';
 import { MemoryFiles } from '../../../support/fakes/memory-files.ts';

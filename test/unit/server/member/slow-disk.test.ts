@@ -1,3 +1,4 @@
+// @also mutation
 /** Members whose disks stall. Across each write, the term, the leader or the log may change. */
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Member } from '../../../../src/server/member/index.ts';

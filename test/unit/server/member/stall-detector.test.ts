@@ -1,3 +1,4 @@
+// @also mutation
 import { expect, it } from 'vitest';
 import { StallDetector } from '../../../../src/server/member/consensus/stall-detector.ts';
 import type { Status } from '../../../../src/server/raft/index.ts';

@@ -1,3 +1,4 @@
+// @also mutation
 import { expect, it } from 'vitest';
 import { withoutSuperseded } from '../../../../src/server/member/consensus/driver.ts';
 import { message } from '../../../../src/server/raft/index.ts';

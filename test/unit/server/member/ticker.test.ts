@@ -1,3 +1,4 @@
+// @also mutation
 import { beforeEach, describe, expect, it } from 'vitest';
 import { VirtualClock } from '../../../../src/base/time/virtual-clock.ts';
 import { MemberClock } from '../../../../src/embed/member-clock.ts';

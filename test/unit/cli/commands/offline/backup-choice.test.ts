@@ -1,3 +1,4 @@
+// @also mutation
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { runOffline } from '../../../../support/cli.ts';

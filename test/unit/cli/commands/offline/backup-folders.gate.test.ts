@@ -1,3 +1,4 @@
+// @also mutation
 import { randomBytes } from 'node:crypto';
 import { appendFileSync, mkdirSync, readdirSync, symlinkSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// @also mutation
 import { createHash, randomBytes } from 'node:crypto';
 import { closeSync, existsSync, openSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// @also mutation
 /** `snapshot restore --replace` on a member whose parts can be reached by several paths. */
 import { mkdirSync, readdirSync, renameSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';

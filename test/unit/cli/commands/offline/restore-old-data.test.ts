@@ -1,3 +1,4 @@
+// @also mutation
 /** `snapshot restore --replace` says where the old data is and how to compare it, and gives no verdict on that data. */
 import { mkdirSync, renameSync } from 'node:fs';
 import { basename, join } from 'node:path';

@@ -1,3 +1,4 @@
+// @also mutation
 import { execSync } from 'node:child_process';
 import { existsSync, rmSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';

@@ -1,3 +1,4 @@
+// @also mutation
 import { chmodSync, mkdirSync, statSync } from 'node:fs';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { runOffline } from '../../../../support/cli.ts';

@@ -1,3 +1,4 @@
+// @also mutation
 import { expect, it } from 'vitest';
 import { diagnose, examine } from '../../../../../src/operations/doctor/engine.ts';
 import type { Probe } from '../../../../../src/host/machine/facts/index.ts';

@@ -1,3 +1,4 @@
+// @also mutation
 import { expect } from 'vitest';
 import { RECORDED_RELEASES, recordedLog } from '../../../../support/etcd-logs/recorded.ts';
 import { zap } from '../../../host/etcd-log/read.ts';
