@@ -4,7 +4,7 @@ on:
   push:
     branches: [main]
   pull_request:
-  # The full run: every night, and by hand before a release.
+  # The nightly run, which is also started by hand before a release.
   schedule:
     - cron: '17 2 * * *'
   workflow_dispatch:
@@ -17,7 +17,7 @@ env:
   WITHOUT_ETCD: test/unit/ test/integration/scenarios/ test/integration/server/embed/ test/integration/server/process/
 
 jobs:
-  # The gate is one job. The full run has a job for each of its stages, except for real-node-1.16:
+  # The gate is one job. The nightly run has a job for each of its stages, except for real-node-1.16:
   # Kubernetes 1.16 needs cgroup v1, and the runners have only cgroup v2.
   plan:
     runs-on: ubuntu-latest

@@ -75,7 +75,7 @@ it('each safety rule in docs/internals/architecture.md names a test that npm tes
   ).toEqual([]);
 });
 
-it('docs/internals/test-runs.md lists every environment variable that the tests read', () => {
+it('docs/internals/test-suites.md lists every environment variable that the tests read', () => {
   const sources = readdirSync('test', { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.ts'));
   const read = sources.flatMap((name) =>
     [...readFileSync(join('test', name), 'utf8').matchAll(/process\.env(?:\.|\[')([A-Z_\d]+)/g)].map(
@@ -83,7 +83,7 @@ it('docs/internals/test-runs.md lists every environment variable that the tests 
     ),
   );
   const others = ['PATH', 'HOME', 'NODE_EXTRA_CA_CERTS'];
-  const documented = textOf('docs/internals/test-runs.md');
+  const documented = textOf('docs/internals/test-suites.md');
   const missing = new Set(read.filter((name = '') => !others.includes(name) && !documented.includes(`\`${name}\``)));
   expect([...missing]).toEqual([]);
 });

@@ -6,7 +6,7 @@ import { formatJson } from '../../../../src/base/go/json.ts';
 import { type DecodedValue, decoderFor } from '../../../../src/ecosystem/kubernetes/index.ts';
 import { skipped } from '../../../support/skipped.ts';
 
-/** The objects of k8s.io/api's testdata, which are not part of this project: see docs/internals/test-runs.md. */
+/** The objects of k8s.io/api's testdata, which are not part of this project: see docs/internals/test-suites.md. */
 const theirs = process.env['KUBERNETES_TESTDATA'];
 
 async function decode(value: Uint8Array): Promise<DecodedValue> {
