@@ -24,7 +24,8 @@ const SEVERAL_TRANSACTIONS = 560;
 const MANY_KEYS = 1100;
 const DENIES_QUORUM =
   /(has|is|:) no quorum|(has|is) lost (its|the) quorum|quorum is lost|snapshot restore|force-new-cluster/i;
-const MIDWAY = Number(process.env.MATRIX_MIDWAY ?? 0.6);
+/** A command is killed or paused after this fraction of its writes. */
+const MIDWAY = 0.6;
 
 /**
  * The timeout is short in states in which commands run into it. A command that must succeed is retried with the

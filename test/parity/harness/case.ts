@@ -60,10 +60,6 @@ export interface Case {
   readonly server?: Since;
   /** The expected output when the real etcdctl is too old to run the line. */
   readonly expected?: Expected;
-  /**
-   * `expected` holds only for a real server of the old release, so the case is skipped if another server replaces it.
-   */
-  readonly expectsOldServer?: true;
   /** The output depends on the random id of a member that the case adds: see `isTypicalMemberId`. */
   readonly addsMember?: boolean;
   /** The servers are thrown away after this case. */

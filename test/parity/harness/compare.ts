@@ -38,14 +38,6 @@ export function withoutApiWarning(view: View): View {
   return { ...view, messages: view.messages.filter((line) => line !== warning) };
 }
 
-/**
- * Removes progress bars, because the number of redraws depends on timing, and our etcdctl draws them only on a
- * terminal.
- */
-export function withoutProgress(view: View): View {
-  return { ...view, messages: view.messages.filter((line) => !/^\d+ \/ \d+ \[[->_]*\]/.test(line)) };
-}
-
 /** Compares our output with the case's own expectation, for when the real etcdctl is too old. */
 export function compareExpected(expected: Expected, ours: View): Mismatch[] {
   const { exitCode = 0, stdout = '', stderr = '', after = ours.after } = expected;

@@ -5,15 +5,14 @@ import type { EtcdRelease, Series } from '../../support/servers/binaries.ts';
 import { serverSubject, subject } from '../../support/processes/subject.ts';
 import { as34, isLackingIn33 } from '../differences/release-33.ts';
 import type { Case } from './case.ts';
-import { olderThan, withoutApiWarning, withoutProgress } from './compare.ts';
-import { asAnyServer, hasOtherServer, otherServerFlags, withOtherServer } from './own-server.ts';
+import { olderThan, withoutApiWarning } from './compare.ts';
 import type { Verdict } from './record.ts';
 import { portable, RECORDED_SERIES, type Recording } from './recording.ts';
 import type { Played, Programs, Side, Twins } from './twins.ts';
-import { checkViews, OTHER_SUBJECT } from './verdict.ts';
+import { checkViews } from './verdict.ts';
 import { viewOf, type View } from './view.ts';
 
-const SUBJECT = OTHER_SUBJECT ?? subject('etcdctl');
+const SUBJECT = subject('etcdctl');
 
 export interface Peer {
   /** For titles and the summary, such as `3.5.30`. */
@@ -32,24 +31,23 @@ export function realPeer(release: EtcdRelease, recording: Recording): Peer {
     series,
     programs: {
       theirs: { release, tool: release.etcdctl },
-      ours: { release: withOtherServer(release), serverFlags: otherServerFlags(release), tool: SUBJECT },
+      ours: { release, tool: SUBJECT },
     },
     async check(twins, parityCase) {
       const { since, expected } = parityCase;
       if (parityCase.server !== undefined && olderThan(series, parityCase.server)) return 'skipped';
       if (series === '3.3' && isLackingIn33(parityCase)) return 'skipped';
       const tooOld = since !== undefined && olderThan(series, since);
-      if (tooOld && (!expected || (hasOtherServer && parityCase.expectsOldServer))) return 'skipped';
+      if (tooOld && !expected) return 'skipped';
       const recorded = series === RECORDED_SERIES ? recording.get(parityCase) : undefined;
       const played = await twins.run(parityCase, tooOld ? ['ours'] : ['theirs', 'ours'], recorded?.start);
-      const ours = asAnyServer(sideView(twins, parityCase, played, 'ours'), release);
+      const ours = sideView(twins, parityCase, played, 'ours');
       if (tooOld) return checkViews(parityCase, series, undefined, ours);
-      const real = sideView(twins, parityCase, played, 'theirs');
+      const theirs = sideView(twins, parityCase, played, 'theirs');
       if (recorded) {
         const message = "Go's output (received) differs from its recording (expected)";
-        expect(portable(real, parityCase, version), message).toEqual(recorded.view);
+        expect(portable(theirs, parityCase, version), message).toEqual(recorded.view);
       }
-      const theirs = asAnyServer(real, release);
       return checkViews(parityCase, series, series === '3.3' ? as34(parityCase, theirs, ours) : theirs, ours);
     },
   };
@@ -98,6 +96,5 @@ function sideView(twins: Twins, parityCase: Case, { outcomes }: Played, side: Si
     throw new Error(`${side}: ${outcome.failure}\nstdout: ${outcome.stdout}\nstderr: ${outcome.stderr}`);
   }
   const view = viewOf(outcome, parityCase, twins.surroundings(side));
-  if (OTHER_SUBJECT !== undefined) return withoutProgress(withoutApiWarning(view));
   return side === 'theirs' ? withoutApiWarning(view) : view;
 }

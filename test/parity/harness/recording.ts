@@ -6,7 +6,6 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { suites, type SuiteName } from '../cases/index.ts';
 import { nameOf, type Case } from './case.ts';
-import { withServerVersion } from './own-server.ts';
 import type { Start } from './reset.ts';
 import { mapTexts, type View } from './view.ts';
 
@@ -76,4 +75,11 @@ export function portable(view: View, { effectOnly, rules }: Case, serverVersion:
     if (!rules?.includes('resolver')) return withoutFrames;
     return withoutFrames.replace(/(lookup _\S+: ).*?(?= and lookup | lookup |$)/g, '$1<cause>');
   });
+}
+
+/** Replaces the patch version, and the extra spaces that Go's protobuf library randomly adds to printed messages. */
+function withServerVersion(view: View, version: string, replacement: string): View {
+  return mapTexts(view, (text) =>
+    text.replaceAll(version, replacement).replaceAll(/(memberID:\d+) +(?=alarm:)/g, '$1 '),
+  );
 }

@@ -19,7 +19,6 @@ export type Side = 'theirs' | 'ours';
 export interface Programs {
   /** The server, and the etcdctl that runs `setup` and `after`. */
   readonly release: EtcdRelease;
-  readonly serverFlags?: readonly string[];
   /** The etcdctl that runs the line. */
   readonly tool: string;
 }
@@ -116,8 +115,8 @@ export class Twins {
     const start = async (side: Side): Promise<World | undefined> => {
       const programs = this.#programs[side];
       if (programs === undefined) return undefined;
-      const { release, serverFlags: flags = [], tool } = programs;
-      const cluster = await startCluster({ release, flags, ...layoutOf(this.#topology) });
+      const { release, tool } = programs;
+      const cluster = await startCluster({ release, ...layoutOf(this.#topology) });
       return World.create(cluster, { path: tool, isOurs: side === 'ours' });
     };
     const [theirs, ours] = await Promise.all([start('theirs'), start('ours')]);

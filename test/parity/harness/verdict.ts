@@ -7,9 +7,6 @@ import { compare, compareExpected, staleVersions, type Mismatch } from './compar
 import type { Verdict } from './record.ts';
 import type { View } from './view.ts';
 
-/** Replaces our etcdctl with another executable, to test the suite's own known differences and normalisation. */
-export const OTHER_SUBJECT = process.env.PARITY_SUBJECT;
-
 /** Fails unless every difference between the views is a known one. */
 export function checkViews(parityCase: Case, series: Series, theirs: View | undefined, ours: View): Verdict {
   const found = theirs ? compare(parityCase, series, theirs, ours) : compareExpected(parityCase.expected ?? {}, ours);
@@ -18,7 +15,7 @@ export function checkViews(parityCase: Case, series: Series, theirs: View | unde
     expect(ours.exitCode, 'a command that fails may not reach its question').toBe(0);
     return 'equal';
   }
-  const difference = OTHER_SUBJECT === undefined ? claimants(nameOf(parityCase), series)[0] : undefined;
+  const difference = claimants(nameOf(parityCase), series)[0];
   if (difference) {
     expectDeliberate(difference, found, ours);
     return 'deliberate';

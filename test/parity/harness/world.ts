@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { run, shellQuote, type RunResult } from '../../support/processes/run.ts';
 import type { Case } from './case.ts';
 import { olderThan } from './compare.ts';
-import { chooseContext, usesContext, writeCurrentContext } from './context.ts';
+import { chooseContext, writeCurrentContext } from './context.ts';
 import { LINE_SCRIPTS, SETUP_SCRIPTS } from './scripts.ts';
 import { addressVariables, connectionFlags, variableOf } from './topology.ts';
 import { IMITATED_SERIES } from '../../../src/base/etcd/releases.ts';
@@ -77,7 +77,7 @@ export class World {
     const world = new World(cluster, tool, home, new Set(ids));
     await mkdir(world.#directory('bin'));
     await mkdir(world.#directory('setup'));
-    await writeCurrentContext(world.#directory('config'), cluster, world.#directory('work'));
+    await writeCurrentContext(world.#directory('config'));
     await symlink(tool.path, join(world.#directory('bin'), 'etcdctl'));
     await writeScripts(world.#directory('bin'), LINE_SCRIPTS);
     await writeScripts(world.#directory('setup'), { ...SETUP_SCRIPTS, etcdctl: world.#setupTool() });
@@ -126,7 +126,7 @@ export class World {
   }
 
   #script(parityCase: Case): string {
-    const exported = parityCase.bare || this.#hasContext(parityCase) ? [] : this.#defaults(parityCase.line);
+    const exported = parityCase.bare ? [] : this.#defaults(parityCase.line);
     const logsIn = /--user|ETCDCTL_USER/.test(parityCase.line) && !parityCase.line.includes('--dial-timeout');
     return [
       ...(parityCase.terminal ? ['tty >.tty'] : []),
@@ -152,11 +152,6 @@ export class World {
 
   get #is33(): boolean {
     return this.cluster.options.release.series === '3.3';
-  }
-
-  /** Go's etcdctl knows no contexts. */
-  #hasContext(parityCase: Case): boolean {
-    return this.#isOurs && usesContext(parityCase);
   }
 
   /** Returns the default variables, except those that the line sets itself or overrides with a flag. */

@@ -10,10 +10,10 @@ import { DIRECTORY_VARIABLES, type Environment, findReleases, SERIES } from '../
 /** This zone is 12:45 hours ahead of UTC, and has its summer time in January. */
 const TIME_ZONE = 'Pacific/Chatham';
 
-/** The only variables of the caller that reach a test unchanged. docs/internals/test-runs.md describes our own. */
+/** The only variables of the caller that reach a test unchanged. docs/internals/test-suites.md describes our own. */
 const KEPT_VARIABLES = [
-  /^(TEST_DEPTH|TEST_SERIES|SEED|JUDGE_SEEDS|MATRIX_MIDWAY|REWRITE_RECORDINGS|INSTALL_FROM|STAGE_RESULTS|PARITY_\w+|\w+_TESTDATA)$/,
-  /^(ETCD_BIN_\d+|ETCD_REQUIRED|ETCD_PARITY_SERVER|ETCD(CTL)?_UNDER_TEST|KUBE\d*_BIN|HELM_PROGRAMS)$/,
+  /^(TEST_DEPTH|TEST_SERIES|SEED|JUDGE_SEEDS|REWRITE_RECORDINGS|STAGE_RESULTS|PARITY_\w+|\w+_TESTDATA)$/,
+  /^(ETCD_BIN_\d+|ETCD_REQUIRED|ETCD(CTL)?_UNDER_TEST|KUBE\d*_BIN|HELM_PROGRAMS)$/,
   /^(WINE|WINDOWS_NODE_DIR|QEMU_AARCH64|UNPACKED_\w+|HAPROXY|PWSH|PROMTOOL|NODE_EXPORTER)$/,
   // vitest, the debuggers of editors, and a Node.js with libraries outside the usual folders need these.
   /^(VITEST\w*|TEST|CI|GITHUB_(ACTIONS|STEP_SUMMARY)|NODE_(ENV|OPTIONS|EXTRA_CA_CERTS)|VSCODE_\w+|LD_LIBRARY_PATH)$/,

@@ -100,7 +100,7 @@ describe('the package', () => {
 
   beforeAll(async () => {
     project = new Project(files);
-    const source = process.env.INSTALL_FROM ?? pack(project.directory);
+    const source = pack(project.directory);
     const packages = [
       'jest',
       'ts-jest',

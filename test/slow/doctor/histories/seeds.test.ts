@@ -7,7 +7,6 @@ import { judge, shrink } from './judge.ts';
 import { historyOf } from './operations.ts';
 
 const COUNT = Number(process.env['JUDGE_SEEDS'] || byDepth({ full: 12, soak: 200 }));
-const SHRINKS = process.env['JUDGE_SHRINKS'] !== '0';
 
 const found = findReleases(process.env, SERIES);
 const endings: string[] = [];
@@ -26,6 +25,6 @@ for (const release of new Set([...found.slice(0, 1), ...found.slice(-1)]))
       const history = historyOf(seed);
       const { ending, faults, diary } = await judge(release, history);
       endings.push(`${release.series} ${faults.length > 0 ? 'failed' : ending}`);
-      const smallest = faults.length > 0 && SHRINKS ? await shrink(release, history) : history;
+      const smallest = faults.length > 0 ? await shrink(release, history) : history;
       expect(faults, `${diary.join('\n')}\nadd to cases.gate.test.ts: ${JSON.stringify(smallest)}`).toEqual([]);
     });
