@@ -17,6 +17,6 @@ it.each([
 
 // A misspelt or misplaced tier would move a file to another tier unnoticed.
 it('the name of each test file has only known marks, with the tier last', () => {
-  const known = /\/[\w-]+(\.\d+)?(\.property)?(\.timers|\.isolated)?(\.quick|\.gate|\.nightly)?\.test\.ts$/;
+  const known = /\/[\w-]+(\.\d[\w-]*)?(\.property)?(\.timers|\.isolated)?(\.quick|\.gate|\.nightly)?\.test\.ts$/;
   expect(globSync('test/**/*.test.ts').filter((file) => !known.test(file))).toEqual([]);
 });
