@@ -27,6 +27,7 @@ export {
   type KeyRange,
   prefixRange,
   rangeContains,
+  rangeIsWithin,
   singleKey,
 } from './etcd/key-range.ts';
 export { failUnlessFinished } from './process/exit-guard.ts';

@@ -12,10 +12,12 @@ interface Parts extends StreamParts {
   readonly streams: () => Promise<LastingStreams>;
 }
 
+/** @param hasIdentity whether the client has a login or a certificate */
 export function makeApis(
   caller: Caller,
   fail: Fail,
   settings: StreamSettings = {},
+  hasIdentity = false,
 ): Pick<Client, 'kv' | 'lease' | 'watch' | 'cluster' | 'maintenance' | 'auth'> {
   const callable = new Callable(caller, fail);
   const etcd3 = etcd3Clients(callable);
@@ -26,7 +28,7 @@ export function makeApis(
     ));
   const parts = { caller, callable, fail, etcd3, streams };
   return {
-    kv: kvApi(parts),
+    kv: kvApi(parts, hasIdentity),
     lease: leaseApi(parts),
     watch: watchApi(parts),
     cluster: etcd3.cluster,
@@ -37,10 +39,10 @@ export function makeApis(
 
 const shortStreams = () => import('./short-streams.ts');
 
-function kvApi(parts: Parts): KvApi {
+function kvApi(parts: Parts, hasIdentity: boolean): KvApi {
   return {
     ...parts.etcd3.kv,
-    txn: checkedTxn(parts.etcd3.kv),
+    txn: checkedTxn(parts.etcd3.kv.txn, hasIdentity),
     packedRange: async (request, bounds = {}) => {
       const { callPackedRange } = await import('./pages/packed-call.ts');
       return callPackedRange((method) => parts.callable.unary(method, request, bounds));

@@ -1,56 +1,78 @@
 /**
- * Before 3.7.0, only the member that was asked executes the top-level reads of a transaction. If such a read fails for
- * its revision, that member writes nothing while the other members write, and the members differ for good. So we try
- * each read at a given revision first, if its branch also writes. A compaction between the two requests remains possible.
+ * Before 3.7.0, only the member that was asked sees the top-level reads of a transaction. If it refuses such a read, it
+ * writes nothing while the other members write, and the members differ for good. So we first try the reads that could be
+ * refused, for their permission or their revision. A change of either between the two requests remains possible.
  */
-import type { Init, RangeRequest, RequestOp } from '../protocol/wire/index.ts';
-import type { CallBounds, KvApi } from './api.ts';
+import { latin1, NO_BYTES, rangeIsWithin } from '../base/index.ts';
+import type { Init, RangeRequest, RequestOp, TxnRequest } from '../protocol/wire/index.ts';
+import type { KvApi } from './api.ts';
 import { failedWith } from './reasons.ts';
 
-type Kv = Pick<KvApi, 'range' | 'txn'>;
 type Branch = readonly Init<RequestOp>[];
+type Read = Init<RangeRequest>;
+
+const isWrite = ({ request_put, request_delete_range }: Init<RequestOp>): boolean =>
+  (request_put ?? request_delete_range) !== undefined;
 
 const writes = (branch: Branch = []): boolean =>
-  branch.some(({ request_range: read, request_txn: nested }) =>
-    nested ? writes(nested.success) || writes(nested.failure) : read === undefined,
+  branch.some((op) => isWrite(op) || writes(op.request_txn?.success) || writes(op.request_txn?.failure));
+
+const readsOf = (branch: Branch): Read[] => branch.flatMap(({ request_range: read }) => read ?? []);
+
+/** Returns reads that fail like the branch's reads if a revision is compacted or in the future, but load no key. */
+const revisionChecks = (branch: Branch): Branch =>
+  (writes(branch) ? readsOf(branch) : []).flatMap(({ key = NO_BYTES, revision }) =>
+    revision ? { request_range: { key, revision, count_only: true } } : [],
   );
 
-const riskyReads = (branch: Branch = []): Init<RangeRequest>[] =>
-  writes(branch) ? branch.flatMap(({ request_range: read }) => (read?.revision ? read : [])) : [];
-
-/** Returns etcd's error if a revision is compacted or in the future. @throws ClientError for any other failure */
-async function revisionError(kv: Kv, reads: readonly Init<RangeRequest>[], bounds?: CallBounds): Promise<unknown> {
-  try {
-    await Promise.all(reads.map((read) => kv.range({ ...read, serializable: false, count_only: true }, bounds)));
-    return undefined;
-  } catch (error) {
-    if (failedWith(error, 'compacted', 'future-revision')) return error;
-    throw error;
-  }
+/**
+ * Returns a test for the reads whose permission only one member would check. That member also checks the branch that does
+ * not run. All members check the permission for a comparison.
+ */
+function lonePermissions(request: Init<TxnRequest>, hasIdentity: boolean): (read: Read) => boolean {
+  const { compare = [], success = [], failure = [] } = request;
+  const ops = [...success, ...failure];
+  // All members refuse a client without an identity, unless they see only nested writes, which 3.3 does not check.
+  const isSameForAll = !hasIdentity && (compare.length > 0 || ops.some(isWrite));
+  if (isSameForAll || !writes(ops)) return () => false;
+  const compared = compare.map(({ key = NO_BYTES, range_end = NO_BYTES }) => ({ key, range_end }));
+  const keys = new Set(compared.map(({ key, range_end }) => range_end.length === 0 && latin1(key)));
+  const ranges = compared.filter(({ range_end }) => range_end.length > 0);
+  return ({ key = NO_BYTES, range_end = NO_BYTES }) =>
+    !(range_end.length === 0 && keys.has(latin1(key))) &&
+    !ranges.some((range) => rangeIsWithin({ key, range_end }, range));
 }
 
-/** The reads are linearizable, because etcd would otherwise compare on stale data once no write is left. */
-const withoutWrites = (branch: Branch = []): Branch =>
-  branch.flatMap(({ request_range: read }) => (read ? { request_range: { ...read, serializable: false } } : []));
-
-/** Returns a `txn` that sends a branch without its writes if one of its reads would fail. etcd then fails that branch. */
+/**
+ * Returns a `txn` that all members apply alike.
+ * @param hasIdentity whether the client has a login or a certificate
+ */
 export const checkedTxn =
-  (kv: Kv): KvApi['txn'] =>
+  (txn: KvApi['txn'], hasIdentity: boolean): KvApi['txn'] =>
   async (request, bounds) => {
-    const [inSuccess, inFailure] = [riskyReads(request.success), riskyReads(request.failure)];
-    if (inSuccess.length + inFailure.length === 0) return kv.txn(request, bounds);
-    const [ofSuccess, ofFailure] = await Promise.all([
-      revisionError(kv, inSuccess, bounds),
-      revisionError(kv, inFailure, bounds),
-    ]);
-    const safe = {
-      ...request,
-      ...(ofSuccess !== undefined && { success: withoutWrites(request.success) }),
-      ...(ofFailure !== undefined && { failure: withoutWrites(request.failure) }),
-    };
-    const response = await kv.txn(safe, bounds);
-    // If the store has reached a future revision meanwhile, the branch has run without its writes. That is no success.
-    const error = response.succeeded ? ofSuccess : ofFailure;
-    if (error !== undefined) throw error;
-    return response;
+    const { success = [], failure = [] } = request;
+    if (![success, failure].some((branch) => readsOf(branch).length > 0)) return txn(request, bounds);
+    const isLone = lonePermissions(request, hasIdentity);
+
+    /** Returns the branch to send. @throws ClientError if a read is forbidden */
+    async function tryReads(branch: Branch): Promise<Branch> {
+      const checks = revisionChecks(branch);
+      // The trial has no comparison, so etcd checks the permissions of its second branch without running that branch.
+      const unrun = readsOf(branch).flatMap((read) =>
+        isLone(read) ? { request_range: { ...read, serializable: false } } : [],
+      );
+      try {
+        if (checks.length + unrun.length > 0) await txn({ success: checks, failure: unrun }, bounds);
+        return branch;
+      } catch (error) {
+        if (!failedWith(error, 'compacted', 'future-revision')) throw error;
+        // All members see nested reads, so they all fail this branch if it runs.
+        return [...branch, { request_txn: { success: checks } }];
+      }
+    }
+
+    const [ifTrue, ifFalse] = await Promise.all([tryReads(success), tryReads(failure)]);
+    const response = await txn({ ...request, success: ifTrue, failure: ifFalse }, bounds);
+    // If the store has reached a future revision meanwhile, the added reads have a result too.
+    return { ...response, responses: response.responses.slice(0, (response.succeeded ? success : failure).length) };
   };

@@ -107,7 +107,7 @@ export async function openClient(config: ClientConfig, deps: ClientDeps = {}): P
   }
   const callable = new Callable(caller, fail);
   return {
-    ...makeApis(caller, fail, deps),
+    ...makeApis(caller, fail, deps, Boolean(config.user || config.jwt || tls?.options.cert)),
     unary: (method, request, bounds) => callable.unary(method, request, bounds),
     ...endpointsApi(balancer, caller, makeNodes, fail),
     authToken: () => token.issued,

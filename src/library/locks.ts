@@ -2,6 +2,7 @@ import { rawText } from '../base/index.ts';
 import {
   ConcurrencyError,
   isCreatedAt,
+  isReadable,
   Mutex,
   type Session,
   untilAnswered,
@@ -100,7 +101,10 @@ async function claimKey(
 ): Promise<{ readonly claim?: Claim; readonly revision: bigint }> {
   const { client, lease } = session;
   const create = { compare: [isCreatedAt(key, 0n)], success: [{ request_put: { key, lease } }] };
-  const request = { compare: [mutex.isOwner()], success: [{ request_txn: create }, { request_range: { key } }] };
+  const request = {
+    compare: [mutex.isOwner(), isReadable({ key })],
+    success: [{ request_txn: create }, { request_range: { key } }],
+  };
   const { header, succeeded, responses } = await untilAnswered(() => client.kv.txn(request, { signal }), { signal });
   if (!succeeded || session.lost.aborted) throw new ConcurrencyError('mutex: session is expired', { isExpired: true });
   const revision = header?.revision ?? 0n;

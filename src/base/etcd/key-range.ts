@@ -27,5 +27,10 @@ export function rangeContains({ key: start, range_end: end }: KeyOrRange, key: U
   return compareBytes(key, start) >= 0 && ((end.length === 1 && end[0] === 0) || compareBytes(key, end) < 0);
 }
 
+/** Whether a range lies inside another. A range that can hold no key does not. */
+export const rangeIsWithin = ({ key, range_end: end }: KeyRange, outer: KeyRange): boolean =>
+  rangeContains(outer, key) &&
+  (end.length === 0 || equalBytes(end, outer.range_end) || (compareBytes(key, end) < 0 && rangeContains(outer, end)));
+
 export const hasPrefix = (key: Uint8Array, prefix: Uint8Array): boolean =>
   equalBytes(key.subarray(0, prefix.length), prefix);

@@ -9,7 +9,7 @@ export { ConcurrencyError } from './errors.ts';
 export { isAnyGone, wasLost } from './loss.ts';
 export { Mutex } from './mutex.ts';
 export { observe } from './observe.ts';
-export { directoryOf, isCreatedAt, oldest, untilDeleted } from './queue.ts';
+export { directoryOf, isCreatedAt, isReadable, oldest, untilDeleted } from './queue.ts';
 export { type Claim, type Owner, release, type Released } from './release.ts';
 export { type ConcurrencyClient, openSession, type Session } from './session.ts';
 export { firstAnswer, untilAnswered } from './until-answered.ts';

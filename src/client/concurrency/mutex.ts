@@ -1,6 +1,6 @@
 import type { Compare, Init, ResponseHeader } from '../../protocol/wire/index.ts';
 import { sessionExpired } from './errors.ts';
-import { Contender, holdPlace, isCreatedAt, oldest, readPlace, waitForTurn } from './queue.ts';
+import { Contender, holdPlace, isCreatedAt, isReadable, oldest, readPlace, waitForTurn } from './queue.ts';
 import { untilAnswered } from './until-answered.ts';
 
 /**
@@ -51,7 +51,7 @@ export class Mutex extends Contender {
     const { client, lease } = this.place.session;
     const getOwner = { request_range: oldest(this.place.directory) };
     const request = {
-      compare: [isCreatedAt(this.place.key, 0n)],
+      compare: [isCreatedAt(this.place.key, 0n), isReadable(getOwner.request_range)],
       success: [{ request_put: { key: this.place.key, lease } }, getOwner],
       failure: [{ request_range: { key: this.place.key } }, getOwner],
     };

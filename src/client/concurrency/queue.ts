@@ -1,4 +1,4 @@
-import { childController, Deadline, prefixEnd, rawText, rawTextBytes } from '../../base/index.ts';
+import { childController, Deadline, NO_BYTES, prefixEnd, rawText, rawTextBytes } from '../../base/index.ts';
 import {
   type Compare,
   Compare_CompareResult,
@@ -92,6 +92,16 @@ export const isCreatedAt = (key: Uint8Array, revision: bigint): Init<Compare> =>
   result: Compare_CompareResult.EQUAL,
   target: Compare_CompareTarget.CREATE,
   create_revision: revision,
+});
+
+/**
+ * A comparison that always succeeds. All members check its permission, so the client need not try a read of this range
+ * before the transaction: see `checkedTxn`.
+ */
+export const isReadable = ({ key = NO_BYTES, range_end = NO_BYTES }: Init<RangeRequest>): Init<Compare> => ({
+  ...isCreatedAt(key, -1n),
+  range_end,
+  result: Compare_CompareResult.GREATER,
 });
 
 const wasCreatedAt = (revision: bigint) => (kv: KeyValue) => kv.create_revision === revision;

@@ -1,4 +1,4 @@
-import { allKeys, equalBytes, type KeyRange, nextTurn, rangeContains } from '../../../base/index.ts';
+import { allKeys, type KeyRange, nextTurn, rangeContains, rangeIsWithin } from '../../../base/index.ts';
 import { Spool } from '../../../base/files/spool.ts';
 import type { KeyValue } from '../../../protocol/wire/index.ts';
 import { type Bucket, type Cursor, type Database, StepCounter, runSteps } from '../../../storage/bbolt/index.ts';
@@ -66,7 +66,7 @@ export interface LiveKey {
  */
 export async function* liveKeys(database: Database, options: LiveKeysOptions = {}): AsyncGenerator<LiveKey, undefined> {
   const { range = allKeys(), revision = 0n, signal, onProgress, budget = DEFAULT_BUDGET, prefetch } = options;
-  if (prefetch?.keys && prefetch.ranges.some((outer) => isWithin(range, outer))) {
+  if (prefetch?.keys && prefetch.ranges.some((outer) => rangeIsWithin(range, outer))) {
     yield* prefetch.keys.filter(({ key }) => rangeContains(range, key));
     return;
   }
@@ -112,9 +112,6 @@ export async function hasLiveKeys(database: Database, signal?: AbortSignal): Pro
   }
   return hasKeysIn(database, { signal });
 }
-
-const isWithin = ({ key, range_end: end }: KeyRange, outer: KeyRange): boolean =>
-  rangeContains(outer, key) && (end.length === 0 || equalBytes(end, outer.range_end) || rangeContains(outer, end));
 
 interface Scan {
   /** Each sorter gets the records of its ranges. */

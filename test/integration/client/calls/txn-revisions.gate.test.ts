@@ -1,8 +1,8 @@
 /**
- * A transaction writes, and also reads at a revision that the store lacks. Before 3.7.0, etcd's members then differ for
+ * A transaction writes, and also has a read that etcd refuses, for its revision or its permission. Before 3.7.0, etcd's members then differ for
  * good. The members' own hashes and keys judge that.
  */
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { connect } from '../../../../src/library/index.ts';
 import { runCli } from '../../../support/cli.ts';
 import { findRelease, findReleases, lastOrEach, SERIES } from '../../../support/servers/binaries.ts';
@@ -15,22 +15,36 @@ import { openClient } from '../../../../src/client/index.ts';
 const releases = [findRelease('3.3') ?? [], lastOrEach(findReleases(process.env, SERIES.slice(1)))].flat();
 const [COMPACTED, VALID, FUTURE] = [2n, 4n, 1_000_000n];
 
-describeReleases(releases, 'a transaction that writes and reads at a revision, on etcd', (release) => {
+describeReleases(releases, 'a transaction that writes and has a refused read, on etcd', (release) => {
   let cluster: EtcdCluster;
   let keys = 0;
   beforeAll(async () => {
     cluster = await startCluster({ release, members: 3, auth: true });
     for (const value of ['2', '3', '4', '5'])
       await cluster.gateway.call('kv/put', { key: base64('app/config'), value: base64(value) });
+    // alice may write the keys below blind/ and the key half, but may not read them.
+    for (const perm of [{ key: base64('blind/'), range_end: base64('blind0') }, { key: base64('half') }])
+      await cluster.gateway.call('auth/role/grant', { name: 'app', perm: { ...perm, permType: 'WRITE' } });
+    // She may use the keys of these queues, but may not read the whole queue, or the key with the name of the lock.
+    for (const [key, end] of [
+      ['part/1', 'part/g'],
+      ['half/', 'half0'],
+    ])
+      await cluster.gateway.call('auth/role/grant', {
+        name: 'app',
+        perm: { permType: 'READWRITE', key: base64(key!), range_end: base64(end!) },
+      });
     await cluster.gateway.call('kv/compaction', { revision: 4, physical: true });
     for (const gateway of cluster.gateways) await gateway.login(ROOT);
   });
   afterAll(() => cluster.stop());
 
-  /** Returns how many members have the key, and fails if their hashes differ. */
+  /** Returns how many members have the key, and fails if their revisions or hashes differ. */
   async function copiesOf(key: string): Promise<number> {
-    const reads = cluster.gateways.map((gateway) => gateway.call<{ kvs?: [] }>('kv/range', { key: base64(key) }));
-    const copies = (await Promise.all(reads)).flatMap(({ kvs = [] }) => kvs);
+    type Read = { kvs?: []; header: { revision: string } };
+    const reads = await Promise.all(cluster.gateways.map((each) => each.call<Read>('kv/range', { key: base64(key) })));
+    expect(new Set(reads.map(({ header }) => header.revision)).size).toBe(1);
+    const copies = reads.flatMap(({ kvs = [] }) => kvs);
     const flags = [`--endpoints=${cluster.endpoints.join(',')}`, `--user=${ROOT.name}:${ROOT.password}`];
     const { out } = await runCli(['endpoint', 'hashkv', ...flags], openClient);
     const hashes = out.match(/(?<=^\S+, )\d+/gm) ?? [];
@@ -80,5 +94,87 @@ describeReleases(releases, 'a transaction that writes and reads at a revision, o
       await expect(transaction).rejects.toMatchObject({ reason: 'compacted', mayHaveBeenApplied: false });
     }
     expect(await copiesOf(key)).toBe(0);
+  });
+
+  const denied = { code: 1, err: expect.stringContaining('permission denied') };
+
+  it('txn refuses a forbidden put beside a compacted read, although that branch does not run', async () => {
+    const key = `app/${++keys}`;
+    expect(await txn('', `put ${key} 1`, `put secret 1\nget app/config --rev=${COMPACTED}`)).toMatchObject(denied);
+    expect(await copiesOf(key)).toBe(0);
+  });
+
+  describe.each([
+    ['a forbidden key', 'secret', 'secret', 0],
+    ['a forbidden range', 'secret/ --prefix', { prefix: 'secret/' }, 0],
+    ['a partly permitted range', 'app --prefix', { prefix: 'app' }, 0],
+    ['a permitted range', 'app/ --prefix', { prefix: 'app/' }, 3],
+  ])('with a read of %s', (what, words, get, copies) => {
+    it.each(['same', 'other'])(`txn with ${what} in the %s branch leaves ${copies} copies`, async (branch) => {
+      for (const compare of ['', 'version("app/config") > "0"']) {
+        const key = `app/${++keys}`;
+        const [write, read] = [`put ${key} 1`, `get ${words}`];
+        const run = await (branch === 'same' ? txn(compare, `${write}\n${read}`) : txn(compare, write, read));
+        expect(run).toMatchObject(copies === 0 ? denied : { code: 0 });
+        expect(await copiesOf(key)).toBe(copies);
+      }
+    });
+
+    it.each([
+      ['same', 'plain'],
+      ['same', 'nested'],
+      ['other', 'plain'],
+      ['other', 'nested'],
+    ])(`the library with ${what} in the %s branch and a %s write leaves ${copies} copies`, async (branch, kind) => {
+      await using etcd = await connect({ endpoints: [cluster.endpoints[0]!], user: ALICE });
+      const put = { put: `app/${++keys}`, value: '1' };
+      const write = kind === 'plain' ? put : { transaction: { do: [put] } };
+      const result = etcd.transaction(branch === 'same' ? { do: [write, { get }] } : { do: [write], else: [{ get }] });
+      expect(await result.catch((error: unknown) => error)).toMatchObject(
+        copies === 0 ? { reason: 'denied', mayHaveBeenApplied: false } : { succeeded: true },
+      );
+      expect(await copiesOf(put.put)).toBe(copies);
+    });
+  });
+
+  it('a client without a login changes no member by a nested write beside a read', async () => {
+    await using etcd = await connect({ endpoints: [cluster.endpoints[0]!] });
+    const put = { put: `app/${++keys}`, value: '1' };
+    await expect(etcd.transaction({ do: [{ transaction: { do: [put] } }, { get: 'secret' }] })).rejects.toThrow(
+      'user name is empty',
+    );
+    expect(await copiesOf(put.put)).toBe(0);
+  });
+
+  it.each(['blind', 'part'])(
+    'each kind of lock and election on the unreadable queue %s changes all members alike',
+    async (name) => {
+      const flags = [`--endpoints=${cluster.endpoints[0]}`, `--user=${ALICE.name}:${ALICE.password}`];
+      for (const words of [
+        ['lock', name],
+        ['elect', name, 'v'],
+      ]) {
+        expect(await runCli([...words, ...flags], openClient)).toMatchObject(denied);
+        expect(await copiesOf(name)).toBe(0);
+      }
+      await using etcd = await connect({ endpoints: [cluster.endpoints[0]!], user: ALICE });
+      for (const take of [
+        () => etcd.lock(name),
+        () => etcd.tryLock(name),
+        () => etcd.lead(name, async () => undefined),
+      ]) {
+        await expect(take()).rejects.toMatchObject({ reason: 'denied' });
+        expect(await copiesOf(name)).toBe(0);
+      }
+    },
+  );
+
+  it("a lock in the way of the package etcd3 changes all members alike if the user may not read the lock's own key", async () => {
+    await using etcd = await connect({ endpoints: [cluster.endpoints[0]!], user: ALICE });
+    for (const take of [() => etcd.lock('half', { etcd3: true }), () => etcd.tryLock('half', { etcd3: true })]) {
+      await expect(take()).rejects.toMatchObject({ reason: 'denied' });
+      expect(await copiesOf('half')).toBe(0);
+    }
+    await (await etcd.lock('app/job', { etcd3: true })).release();
   });
 });

@@ -1,6 +1,7 @@
 import { compareBytes, equalBytes } from '../../../../src/base/index.ts';
 import type { WatchOptions, WatchSpec, WatchUpdate } from '../../../../src/client/index.ts';
 import type { ConcurrencyClient } from '../../../../src/client/concurrency/index.ts';
+import { Compare_CompareResult } from '../../../../src/protocol/wire/index.ts';
 import type {
   Compare,
   Event,
@@ -244,8 +245,10 @@ export class TinyEtcd {
     return [false, { response_range: this.#range(request_range ?? {}) }];
   }
 
-  #holds({ key = empty, create_revision = 0n }: Init<Compare>): boolean {
-    return (this.#keys.get(text(key))?.create_revision ?? 0n) === create_revision;
+  #holds({ key = empty, range_end, create_revision: wanted = 0n, result }: Init<Compare>): boolean {
+    const { kvs } = this.#range({ key, ...(range_end?.length && { range_end }) });
+    const created = kvs.length === 0 ? [0n] : kvs.map(({ create_revision }) => create_revision);
+    return created.every((each) => (result === Compare_CompareResult.GREATER ? each > wanted : each === wanted));
   }
 }
 
