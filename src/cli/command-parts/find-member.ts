@@ -1,8 +1,8 @@
-import { isError, printable } from '../../base/index.ts';
+import { hint, isError, printable, type ShellCommand } from '../../base/index.ts';
 import { formatId } from '../../base/etcd/member-ids.ts';
 import { addressOf, hostOf } from '../../base/etcd/member-urls.ts';
 import { ClientError } from '../../client/index.ts';
-import { listMembers } from '../../operations/cluster/index.ts';
+import { listMembers, memberName } from '../../operations/cluster/index.ts';
 import type { ClusterAccess } from '../../operations/index.ts';
 import type { Member } from '../../protocol/wire/index.ts';
 import { clusterAccess } from './cluster-access.ts';
@@ -24,7 +24,8 @@ type MemberTest = (member: Member) => boolean;
 /**
  * Finds the member that a user names by its ID, its name, a peer URL, a client address or a host, in this order.
  * @param parseId parses a hexadecimal ID, and throws a CliError if the text is not an ID
- * @param hasHost whether a member may be found by its host alone
+ * @param removal for a command that removes the member: its line with a member ID. Such a command takes no host, because
+ * after the removal the same host would find a neighbour or the successor
  * @throws {CliError} exit code 1 if several members match; the error of `parseId` if no member matches
  */
 export async function findMember(
@@ -32,12 +33,17 @@ export async function findMember(
   text: string,
   parseId: (text: string) => bigint,
   access = clusterAccess(context),
-  hasHost?: MemberTest,
+  removal?: (id: string) => ShellCommand,
 ): Promise<FoundMember> {
   const id = attempt(() => parseId(text));
   const members = await knownMembers(access, isError(id));
-  const member = onlyFit(members, text, id, hasHost);
+  const member = onlyFit(members, text, id, removal === undefined);
   if (member !== undefined) return { id: member.ID, member, members };
+  const onHost = members.filter((each) => isOnHost(each, text));
+  if (removal !== undefined && onHost.length > 0) {
+    const lines = onHost.map((each) => hint`if you mean ${memberName(each)}: ${removal(formatId(each.ID))}`);
+    throw commandError(`${text} is a host, which may mean another member each time: give a name or an ID`, lines);
+  }
   if (typeof id === 'bigint') return { id, member, members };
   // Go's error about a hexadecimal number is for scripts.
   if (isScreen(context.io.stderr)) throw noSuchMember(members, text, id.exitCode);
@@ -59,13 +65,8 @@ const noSuchMember = (members: readonly Member[], text: string, exitCode: number
     details: ['the members are:', ...members.map(describe)],
   });
 
-function onlyFit(
-  members: readonly Member[],
-  text: string,
-  id: unknown,
-  hasHost: MemberTest = () => true,
-): Member | undefined {
-  const fitting = fits(members, text, id, hasHost);
+function onlyFit(members: readonly Member[], text: string, id: unknown, takesHost = true): Member | undefined {
+  const fitting = fits(members, text, id, takesHost);
   if (fitting.length < 2) return fitting[0];
   throw commandError(`${fitting.length} members match ${text}: use a member ID instead`, fitting.map(describe));
 }
@@ -73,7 +74,7 @@ function onlyFit(
 const describe = ({ ID, name, peerURLs }: Member): string =>
   `${formatId(ID)} ${printable(name || '(not started)')} ${peerURLs.join(',')}`;
 
-function fits(members: readonly Member[], text: string, id: unknown, hasHost: MemberTest): readonly Member[] {
+function fits(members: readonly Member[], text: string, id: unknown, takesHost: boolean): readonly Member[] {
   const address = addressOf(text);
   const isAddress = (url: string): boolean => hostOf(url) === address?.host && addressOf(url)?.port === address.port;
   const tests: MemberTest[] = [
@@ -81,7 +82,7 @@ function fits(members: readonly Member[], text: string, id: unknown, hasHost: Me
     ({ name }) => name !== '' && name === text,
     ({ peerURLs }) => peerURLs.includes(text.replace(/\/$/, '')),
     ({ clientURLs }) => clientURLs.some(isAddress),
-    (member) => hasHost(member) && isOnHost(member, text),
+    (member) => takesHost && isOnHost(member, text),
   ];
   return tests.map((test) => members.filter(test)).find((found) => found.length > 0) ?? [];
 }

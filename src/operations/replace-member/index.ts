@@ -3,5 +3,6 @@
  * joins as a voter. `planReplacement` checks as much as possible before the first change, and `replaceMember` runs the
  * steps.
  */
-export { chanceOfRemoval, lacksVoter, planReplacement } from './plan.ts';
+export { chanceOfRemoval, planReplacement } from './plan.ts';
 export { type ReplaceEvent, type ReplacementPlan, type ReplacementReport, replaceMember } from './steps.ts';
+export { urlsKey } from './checks.ts';

@@ -104,12 +104,6 @@ export function chanceOfRemoval({ states }: ClusterView, wanted: NewMember): 'li
   return isWaiting && hasEvenVoters(states) ? 'possible' : 'none';
 }
 
-/** Whether the voters, apart from a new member that has not been promoted, are one short, as after a removal. */
-export function lacksVoter({ states }: ClusterView, wanted: NewMember): boolean {
-  const others = states.filter(({ member }) => !isAdded(member, wanted, member.isLearner));
-  return hasEvenVoters(others) && !others.some(({ member }) => hasJoined(member, wanted));
-}
-
 const hasJoined = ({ name, peerURLs }: Member, wanted: NewMember): boolean =>
   name === wanted.name && urlsKey(peerURLs) === urlsKey(wanted.peerURLs);
 

@@ -1,3 +1,4 @@
+import { etcdctl } from '../../../base/index.ts';
 import { followsLeader, memberName, problemText, viewCluster } from '../../../operations/cluster/index.ts';
 import { clusterAccess } from '../../command-parts/cluster-access.ts';
 import { defineCommand } from '../../program/command.ts';
@@ -20,7 +21,7 @@ async function confirmRemoval(context: Context, { member, members }: FoundMember
 }
 
 export const command = defineCommand({
-  usage: '<member: ID, name, URL or host>',
+  usage: '<member: ID, name or URL>',
   examples: ['etcdctl member remove m3'],
   flags: {},
   completions: 'members',
@@ -29,7 +30,8 @@ export const command = defineCommand({
   prints: () => ['memberRemove'],
   options: (_flags, parsed) => only(parsed, 'member ID is not provided'),
   run: async (context, text) => {
-    const found = await findMember(context, text, memberIdArgument);
+    const removal = (id: string) => etcdctl`member remove ${id}`;
+    const found = await findMember(context, text, memberIdArgument, clusterAccess(context), removal);
     // There is no prompt if the member is given by its ID. Go's etcdctl has no prompt, and a script written for it may
     // run on a terminal.
     const isId = /^[\da-f]+$/i.test(text) && BigInt(`0x${text}`) === found.id;

@@ -26,12 +26,12 @@ import {
 import { OperationError } from '../../../base/operation-error.ts';
 import {
   chanceOfRemoval,
-  lacksVoter,
   planReplacement,
   type ReplaceEvent,
   replaceMember,
   type ReplacementPlan,
   type ReplacementReport,
+  urlsKey,
 } from '../../../operations/replace-member/index.ts';
 import type { Report } from '../../printers/report.ts';
 import { jsonObject } from '../../printers/shapes/struct.ts';
@@ -90,21 +90,13 @@ const dependencies = (context: Context) => ({
   inspector: createInspector(context.settings.client),
 });
 
-/**
- * Members are often named after their hosts. After an interrupted run, the old member's name would then find the new
- * member, which has the same host and no name yet.
- */
-const hasStarted = ({ name }: Member): boolean => name !== '';
-
-/** Once a member has been removed, its host finds another member there. Its name does too, if it was named after the host. */
-const canBeNeighbour = (member: Member, text: string): boolean =>
-  !member.isLearner && member.name !== text && isOnHost(member, text);
-
 async function plan(context: Context, options: Options) {
   const { text } = options;
   const deps = dependencies(context);
   const access = limitToWait(deps.access, options.waitMs);
-  const found = await findMember(context, text, memberIdArgument, access, hasStarted).catch((error: unknown) =>
+  const given = { name: options.name || undefined, peerUrls: options.peerURLs?.join(','), dryRun: options.isDryRun };
+  const removal = (id: string) => etcdctl`member replace ${id} ${given}`;
+  const found = await findMember(context, text, memberIdArgument, access, removal).catch((error: unknown) =>
     error instanceof CliError ? error : Promise.reject(error),
   );
   const view = await viewCluster(deps.access);
@@ -115,15 +107,10 @@ async function plan(context: Context, options: Options) {
   const failure = found instanceof CliError ? found : undefined;
   const peerURLs = options.peerURLs ?? keptUrls(old, options, failure);
   const wanted = { ...options, peerURLs, name: options.name || (isName ? text : '') };
-  const isHostShared = view.members.filter((member) => isOnHost(member, text)).length > 1;
-  if (old !== undefined && canBeNeighbour(old.member, text) && (lacksVoter(view, wanted) || isHostShared)) {
-    throw commandError(`${text} is the host of ${memberName(old.member)}, but may mean a removed or a new member`, [
-      hint`to replace ${memberName(old.member)}, give its name or ID`,
-      ...stepsAfterRemoval(undefined),
-    ]);
-  }
   if (old === undefined) {
-    const isMeant = (member: Member): boolean => hasStarted(member) && (member.name === text || isOnHost(member, text));
+    // Members are often named after their hosts, so the new member may be on the host that the removed name spells.
+    const isOther = (member: Member): boolean => urlsKey(member.peerURLs) !== urlsKey(peerURLs);
+    const isMeant = (member: Member): boolean => member.name === text || (isOnHost(member, text) && isOther(member));
     const isAbsent = text !== '' && !view.members.some(isMeant);
     const chance = isAbsent ? chanceOfRemoval(view, wanted) : 'none';
     // A name may be mistyped, and that must not change the cluster. An ID is pasted, as from the hint to continue.
@@ -263,7 +250,7 @@ function explain(context: Context, { steps }: ReplacementReport, failure: unknow
 }
 
 export const command = defineCommand({
-  usage: '<member: ID, name, URL or host> [options]',
+  usage: '<member: ID, name or URL> [options]',
   examples: ['etcdctl member replace m3 --name=m4 --peer-urls=https://10.0.0.4:2380', 'etcdctl member replace m3'],
   long: `Replace a member with a new one, which is added as a learner and promoted when it has caught up.
 

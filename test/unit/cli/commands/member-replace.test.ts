@@ -208,7 +208,7 @@ describe('member replace of a member that is given by its host', () => {
   ])('after a removal, member replace spares another member of that host that %s', async (_, listed, host) => {
     const { code, out, err } = await replaceIn(listed, host);
     expect({ code, out }).toEqual({ code: 1, out: '' });
-    expect(err).toMatch(/is the host of m\d, but may mean a removed or a new member/);
+    expect(err).toMatch(/is a host, which may mean another member each time/);
   });
 
   it('member replace takes the name of a member although a voter is missing', async () => {
@@ -216,9 +216,17 @@ describe('member replace of a member that is given by its host', () => {
     expect({ code, out }).toEqual({ code: 0, out: expect.stringContaining('remove m2') });
   });
 
-  it('member replace takes the host of one of three voters', async () => {
-    const { code, out } = await replaceIn([m1, m2, onHost(m3)]);
-    expect({ code, out }).toEqual({ code: 0, out: expect.stringMatching(/^1\/3 remove m3/) });
+  it("member replace refuses the host of one of three voters, and prints its line with that member's ID", async () => {
+    const { code, out, err } = await replaceIn([m1, m2, onHost(m3)]);
+    expect({ code, out }).toEqual({ code: 1, out: '' });
+    expect(err).toContain('if you mean m3: etcdctl member replace c3 --name=m9 --peer-urls=http://h:2380 --dry-run\n');
+  });
+
+  it('member replace continues an interrupted run of a member whose name is an IP address', async () => {
+    const successor = { ...learner, peerURLs: ['http://127.0.0.9:2380'] };
+    const words = ['127.0.0.9', '--peer-urls=http://127.0.0.9:2380', '--name=127.0.0.9', '--dry-run'];
+    const { code, out } = await runPlain(words, { memberList: () => ({ members: [m1, m2, successor] }) });
+    expect({ code, out }).toEqual({ code: 0, out: expect.stringMatching(/^1\/2 keep the learner/) });
   });
 
   it('member replace continues with a learner that has started on that host', async () => {
@@ -229,7 +237,7 @@ describe('member replace of a member that is given by its host', () => {
   it('member replace does not assume a removal if the host has both the old and the new member', async () => {
     const { code, out, err } = await replaceIn([m1, onHost(m2), started]);
     expect({ code, out }).toEqual({ code: 1, out: '' });
-    expect(err).toContain('2 members match h');
+    expect(err).toMatch(/if you mean m2: .*\n.*if you mean m9: /);
   });
 });
 
