@@ -18,6 +18,8 @@ export interface SettingsSource {
   readonly use?: 'read' | 'save' | 'write' | undefined;
   /** Whether a write with only a certificate may go to the default endpoint, although another context is current. */
   readonly mayUseDefault?: boolean | undefined;
+  /** Whether the line is a check that Go's etcdctl lacks. */
+  readonly isOwnCheck?: boolean | undefined;
   readonly isV2?: boolean | undefined;
   /** Whether the command goes on if the pod of `--kube-pod` is not running. */
   readonly examinesStoppedPod?: boolean | undefined;

@@ -84,6 +84,8 @@ interface CommandBase<Specs extends FlagSpecs, Options> extends TargetTraits {
   readonly takesKey?: boolean;
   /** With these options, the command contacts no cluster, so contexts, kubectl and TLS files are not consulted. */
   readonly needsNoCluster?: (options: Options) => boolean;
+  /** With these options, the exit code is a verdict on the cluster, so the command must not ask another cluster by mistake. */
+  readonly isCheck?: (options: Options) => boolean;
   /** The command has no deadline. It retries while the server is unreachable, and reports the reason on stderr. */
   readonly waits?: boolean | ((options: Options, settings: Settings) => boolean);
   /**

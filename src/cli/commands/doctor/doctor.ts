@@ -308,6 +308,7 @@ export const command = defineCommand<typeof flags, Options>({
   endpointUse: 'compared',
   surveysMembers: true,
   purpose: 'health',
+  isCheck: () => true,
   mutatesCluster: false,
   needsNoCluster: ({ isLogOnly }) => isLogOnly,
   long: `Check all members of the cluster, and suggest a fix for each finding. Nothing is changed.

@@ -196,6 +196,7 @@ export const command = defineCommand<typeof flags, Options>({
   endpointUse: 'all',
   surveysMembers: true,
   purpose: 'health',
+  isCheck: () => true,
   mutatesCluster: false,
   flags,
   prints: () => ['endpointHealth'],

@@ -75,6 +75,7 @@ export const command = defineCommand({
   completions: 'keys',
   takesKey: true,
   purpose: 'save',
+  isCheck: ({ other }: Options) => other !== undefined,
   mutatesCluster: false,
   long: `Write all keys, or the keys below a prefix, to stdout as JSON Lines, at a single revision. etcdctl import reads this format.
 Keys with a lease include the lease's time to live. A file written with --decode cannot be imported.

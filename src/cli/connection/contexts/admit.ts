@@ -51,7 +51,7 @@ export async function admitTarget(run: Run, selected: StoredContext | string, de
   }
 
   const problem = `${outside.place}, which is not in the context ${context.name}`;
-  const useContext = `add --context=${shellWord(context.name)} to use that context`;
+  const useContext = wayInto(context, io, given);
   const lacksTarget = !isUsed && hasOnlyCredentials(io.env, given);
   const refuse = (fix: string): CliError =>
     commandError(`${cause}, so the command would go to ${problem}: nothing was done`, [
@@ -65,6 +65,8 @@ export async function admitTarget(run: Run, selected: StoredContext | string, de
   const goesToDefault = lacksTarget && destination.flags.kubePod === '' && destination.advertisedUrls === undefined;
   const isUnmeant = hasOnlyLogin(io, given) || (goesToDefault && destination.mayUseDefault !== true);
   if (use === 'write' && !isUsed && isUnmeant) throw refuse(useContext);
+  const hasLogin = secretFlags.some((flag) => given.has(flag) || hasSelectingVariable(io.env, flag));
+  if (destination.isOwnCheck && goesToDefault && hasLogin) throw refuse(useContext);
 
   const hints = lacksTarget ? [hint`${useContext}, or --context="" to silence this warning`] : [];
   const message = explained(warning`${use === 'write' ? 'writing to' : 'reading from'} ${problem}: ${cause}`, hints);
@@ -75,6 +77,22 @@ export async function admitTarget(run: Run, selected: StoredContext | string, de
 
 const FOR_FLAGS =
   'if an alias adds that flag, begin the line with "command". For another member of that cluster, write --only-endpoints=URL';
+
+/** `--context` ignores the login in the variables, unless the context has its user. */
+function wayInto({ name, connection, isProtected }: StoredContext, { env }: Io, given: ReadonlySet<string>): string {
+  const named = `--context=${shellWord(name)}`;
+  const hasExportedLogin = secretFlags.some((flag) => env[variableName(flag)]);
+  if (!hasExportedLogin || secretFlags.some((flag) => connection[flag])) return `add ${named} to use that context`;
+  // Only `--context` brings the context's protection.
+  const [user] = env['ETCDCTL_USER']?.split(':') ?? [];
+  if (isProtected || given.has('context'))
+    return `add ${named}${user ? ` --user=${shellWord(user)}` : ''} to use that context`;
+  const flags = accessFlags.flatMap((flag) => {
+    const isOpen = connection[flag] !== undefined && !given.has(flag) && !env[variableName(flag)];
+    return isOpen ? `--${flagName(flag)}=${shellWord(String(connection[flag]))}` : [];
+  });
+  return `add ${flags.join(' ')} to use your login with that context's cluster`;
+}
 
 /** @throws {CliError} if the user has named a context that does not exist */
 function readReplaced(io: Io, name: string, isNamed: boolean): StoredContext {

@@ -59,6 +59,7 @@ function sourceOf(invocation: Invocation): SettingsSource {
     endpointLists: endpointLists?.lists,
     use: mutation === true ? 'write' : command.purpose === 'save' ? 'save' : 'read',
     mayUseDefault: invocation.isLenient || (NIGHTLY_JOBS.includes(selected.fullName) && !isPersonAtShell(io)),
+    isOwnCheck: !invocation.isGoLine && command.isCheck?.(options),
     isV2: invocation.isV2,
     examinesStoppedPod: command.diagnoses !== undefined,
     hasMetrics: command.metrics !== undefined,

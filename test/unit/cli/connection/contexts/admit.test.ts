@@ -1,4 +1,5 @@
 /** Each way to select a context against each way to give endpoints, for reads, saves and writes. */
+import { writeFileSync } from 'node:fs';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { ClientError } from '../../../../../src/client/index.ts';
 import { runCli } from '../../../../support/cli.ts';
@@ -138,5 +139,86 @@ describe('a write with only a user', () => {
     home.write('dev', { endpoints: ['http://localhost:2379'] });
     home.use('dev');
     expect(await targetOf('--user=a:b put k v')).toBe(DEFAULT);
+  });
+});
+
+describe('a check with a login and no endpoint, while a context is current', () => {
+  beforeEach(() => {
+    home.use('dev');
+    writeFileSync(`${home.path}/saved.db`, 'k: v\n');
+  });
+  const LOGINS = ['--user=a:b', 'ETCDCTL_USER=a:b', 'ETCDCTL_USER=a:b ETCDCTL_CACERT=ca', '--auth-jwt-token=t'];
+  const CHECKS = [
+    'endpoint health --quorum',
+    'endpoint health --exit-codes',
+    'doctor',
+    'import FILE --dry-run --exit-code',
+    `export --compare-endpoints=${OTHER}`,
+  ];
+
+  it.each(CHECKS)('"%s" is refused with each kind of login', async (check) => {
+    for (const login of LOGINS) expect(await targetOf(`${login} ${check}`), login).toBe(REFUSED);
+  });
+
+  // doctor would try the other ports of the default endpoint's host.
+  it.each(CHECKS.filter((check) => check !== 'doctor'))(
+    '"%s" goes on with certificates alone, with an endpoint, and without a context',
+    async (check) => {
+      expect(await targetOf(`--cacert=ca ${check}`)).toContain(DEFAULT);
+      expect(await targetOf(`--user=a:b --endpoints=${OWN} ${check}`)).toContain(OWN);
+      expect(await targetOf(`--user=a:b --context= ${check}`)).toContain(DEFAULT);
+    },
+  );
+
+  it.each([
+    'endpoint health',
+    'endpoint health --cluster',
+    'endpoint status',
+    'snapshot save FILE --compress',
+    'export',
+  ])('"%s" still goes to the default endpoint with a login', async (line) =>
+    expect(await targetOf(`ETCDCTL_USER=a:b ${line}`)).toBe(DEFAULT),
+  );
+
+  it.each(['doctor --log FILE', 'doctor --local --local-root=FILE'])(
+    '"%s" is not refused for a login',
+    async (line) => {
+      expect((await run(`ETCDCTL_USER=a:b ${line}`)).err).not.toContain('not in the context');
+    },
+  );
+
+  it('a check follows ETCDCTL_CONTEXT with the login of its user', async () => {
+    home.write('dev', { endpoints: [OWN], user: 'a' });
+    expect(await targetOf('ETCDCTL_CONTEXT=dev ETCDCTL_USER=a:b endpoint health --quorum')).toBe(OWN);
+  });
+
+  it("a check goes on if the context's endpoint is the default endpoint", async () => {
+    home.write('dev', { endpoints: [DEFAULT] });
+    expect(await targetOf('ETCDCTL_USER=a:b endpoint health --quorum')).toBe(DEFAULT);
+  });
+});
+
+describe('the hint for an exported login', () => {
+  /** Adds the flags of the first hint to a refused put. */
+  async function followHint(context: object, variables = 'ETCDCTL_USER=a ETCDCTL_PASSWORD=secret') {
+    home.write('dev', { endpoints: [OWN], ...context });
+    home.use('dev');
+    const { err } = await run(`${variables} put k v`);
+    expect(err).not.toContain('secret');
+    const flags = /hint: add (.*?) to use/.exec(err)![1]!;
+    return { flags, configs: (await run(`${variables} put k v ${flags}`)).configs };
+  }
+
+  it.each([[{}], [{ user: 'a' }], [{ cacert: '/ca' }]])(
+    'with the context %j, the hint keeps the login',
+    async (context) => {
+      const { configs } = await followHint(context);
+      expect(configs).toMatchObject([{ endpoints: [OWN], user: { name: 'a', password: 'secret' } }]);
+      expect(configs[0]?.tls?.caFile).toBe(Object(context).cacert);
+    },
+  );
+
+  it("the hint does not lead around a context's protection", async () => {
+    expect((await followHint({ protected: true }, 'ETCDCTL_USER=a:secret')).flags).toBe('--context=dev --user=a');
   });
 });
