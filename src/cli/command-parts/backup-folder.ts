@@ -45,7 +45,7 @@ export async function runBackupCheck(
 }
 
 /**
- * For a folder of backups, returns the backup that `snapshot verify` reports as the newest, and names it on stderr.
+ * For a folder of backups, returns its newest sound backup, and names it on stderr.
  * Returns any other path unchanged, and also a folder without backups.
  * @throws {CliError} exit code 1 if no backup can be chosen, or if the user may need another backup of the folder
  */
@@ -53,19 +53,20 @@ export async function chooseBackup(context: Context, path: string): Promise<stri
   if (!(await isBackupFolder(path))) return path;
   const check = await runBackupCheck(context, { paths: [path], timeout: 1 });
   if (check.backups.length === 0) return path;
-  const { doubtsAboutChoice } = await import('../../operations/backup/check/index.ts');
-  const doubts = doubtsAboutChoice(check).map((doubt) => printable(doubt));
-  if (check.newest === undefined || doubts.length > 0) {
+  const { choiceOf } = await import('../../operations/backup/check/index.ts');
+  const { chosen, doubts } = choiceOf(check);
+  if (chosen === undefined || doubts.length > 0) {
     const lacksKey = context.identity === undefined && check.backups.some(isAgeFile);
-    throw commandError(`cannot choose a backup in ${printable(path)}: ${doubts.join('; ')}`, [
+    throw commandError(`cannot choose a backup in ${printable(path)}: ${printable(doubts.join('; '))}`, [
       ...(lacksKey ? [hint`to open the encrypted backups, give their key with --identity=FILE`] : []),
       hint`give the path of one backup; to list them: ${etcdutl`snapshot verify ${path}`}`,
     ]);
   }
-  context.report(`Using ${printable(check.newest.path)}, the newest sound backup in ${printable(path)}`);
+  const kind = chosen === check.newest ? 'sound backup' : 'backup without a CORRUPT alarm';
+  context.report(`Using ${printable(chosen.path)}, the newest ${kind} in ${printable(path)}`);
   // The database of a copied data directory has to be read with its log.
   const { isMemberDatabase } = await import('../../offline/snapshot/index.ts');
-  return isMemberDatabase(check.newest.path) ? dirname(dirname(check.newest.path)) : check.newest.path;
+  return isMemberDatabase(chosen.path) ? dirname(dirname(chosen.path)) : chosen.path;
 }
 
 const isAgeFile = ({ state, path }: CheckedBackup): boolean => state === 'unchecked' && path.endsWith('.age');

@@ -29,7 +29,9 @@ export class Comparisons {
   constructor(files: FileSystem, { path, clusterId, history }: BackupFile) {
     this.#files = files;
     this.#path = join(dirname(path), `.etcd-${clusterId}-h${history}.compared`);
-    const [checksum, ...lines] = attempt(() => readText(files, this.#path).split('\n')) ?? [];
+    // Opening a named pipe would wait for its writer.
+    const read = (): string => (files.stat(this.#path)?.kind === 'file' ? readText(files, this.#path) : '');
+    const [checksum, ...lines] = attempt(read)?.split('\n') ?? [];
     for (const [at, line] of (checksum === hash('sha256', lines.join('\n')) ? lines : []).entries()) {
       const [fingerprint = '', sha256] = line.split(' ');
       this.#lines.set(fingerprint, at);

@@ -10,6 +10,7 @@ import { reachesSeveralMembers, type SourceMember } from '../cluster/index.ts';
 import { type CurrentSnapshot, downloadCurrent } from './current-snapshot.ts';
 import { type Disk, localDisk } from './disk.ts';
 import { BackupError } from './errors.ts';
+import { UNCONFIRMED_MARK } from './files.ts';
 import { compressInto, encryptingKey, type Packing } from './gzip.ts';
 import { PartFile } from './part-file.ts';
 import { receiveInto, type ReceiveOptions } from './receive.ts';
@@ -58,8 +59,8 @@ export interface DownloadOptions extends Packing {
 /**
  * Each exemption lifts one guard. Nothing lifts the check of the digest.
  * - `no-reserve`: the file may fill its disk.
- * - `unconfirmed-succeeds`: a snapshot that may lack committed writes is no failure, if it gets the name of its destination.
- * - `unconfirmed-replaces`: such a snapshot may replace a file, which may be newer.
+ * - `unconfirmed-succeeds`: a snapshot that may lack committed writes is no failure, if its file is new.
+ * - `unconfirmed-replaces`: that snapshot is no failure either if it replaces a file, which may be newer.
  */
 export type Exemption = 'no-reserve' | 'unconfirmed-succeeds' | 'unconfirmed-replaces';
 
@@ -157,18 +158,12 @@ async function toFile(job: Job, { path, nameOf, onPartFile }: FileDestination): 
     if (compress) job.reserve(snapshot.part.size, snapshot.part.size);
     // Without room to unpack the file, nothing shows which member has sent it.
     const isUnchecked = compress === true && nameOf === undefined && snapshot.doubt !== undefined;
-    const isUnconfirmed = isOutdated(snapshot) || isUnchecked;
-    const sparesFile = isUnconfirmed && !isExempt(job, 'unconfirmed-replaces');
-    const spared = sparesFile && files.stat(path)?.kind === 'file' ? path : undefined;
-    const isAside = spared !== undefined || (isUnconfirmed && job.isNameFinal === true);
-    const fails = isAside || (isUnconfirmed && !isExempt(job, 'unconfirmed-succeeds'));
-    const name = nameOf
-      ? await nameOf(snapshot, copies, isUnconfirmed)
-      : isAside
-        ? await nameBeside(files, path)
-        : path;
+    const exists = files.stat(path)?.kind === 'file';
+    const isMarked =
+      fateOf(job, { isConfirmed: !isOutdated(snapshot) && !isUnchecked, exists }) === 'marked-and-failed';
+    const name = await (nameOf?.(snapshot, copies, isMarked) ?? (isMarked ? nameBeside(files, path) : path));
     snapshot.part.rename(name);
-    if (fails) throw new OutdatedSnapshotError({ ...snapshot, path: name }, spared);
+    if (isMarked) throw new OutdatedSnapshotError({ ...snapshot, path: name }, exists ? path : undefined);
     return { ...snapshot, path: name };
   } finally {
     copies.keepOnly([]);
@@ -176,10 +171,17 @@ async function toFile(job: Job, { path, nameOf, onPartFile }: FileDestination): 
   }
 }
 
+/** A file whose save fails is always marked in its name, so that no later check takes it for a current backup. */
+function fateOf(job: Job, file: { isConfirmed: boolean; exists: boolean }): 'saved' | 'marked-and-failed' {
+  if (file.isConfirmed) return 'saved';
+  if (job.isNameFinal === true) return 'marked-and-failed';
+  return isExempt(job, file.exists ? 'unconfirmed-replaces' : 'unconfirmed-succeeds') ? 'saved' : 'marked-and-failed';
+}
+
 async function nameBeside(files: FileSystem, path: string): Promise<string> {
   const { unusedPath } = await import('../../offline/snapshot/index.ts');
   const extension = /(\.db)?(\.gz(?=\.age$))?(\.[a-z]+)?$/i.exec(path)?.[0] ?? '';
-  return unusedPath(files, `${path.slice(0, path.length - extension.length)}-unconfirmed`, extension);
+  return unusedPath(files, `${path.slice(0, path.length - extension.length)}${UNCONFIRMED_MARK}`, extension);
 }
 
 /**

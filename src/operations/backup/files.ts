@@ -1,4 +1,4 @@
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { timeInName } from '../../base/files/time-in-name.ts';
 import { type FileSystem, type Warning, warning } from '../../base/index.ts';
 
@@ -18,6 +18,12 @@ export interface BackupFile {
   readonly isUnconfirmed?: boolean;
 }
 
+export const UNCONFIRMED_MARK = '-unconfirmed';
+
+/** `snapshot save` gives this name to data that it cannot prove to be current, so the file's time says nothing. */
+export const isUnconfirmed = ({ path }: { readonly path: string }): boolean =>
+  basename(path).includes(UNCONFIRMED_MARK);
+
 type Description = Omit<BackupFile, 'path'>;
 
 /** A backup that the user has packed is never removed, so adding `.gz` or `.age` to one ending must not give another. */
@@ -25,8 +31,8 @@ const endingOf = ({ isCompressed, isEncrypted }: Description): string =>
   isEncrypted ? '.sealed.db.gz.age' : isCompressed ? '.managed.db.gz' : '.db';
 
 export function backupName(description: Description): string {
-  const { clusterId, history, savedAt, revision, isUnconfirmed } = description;
-  const marks = `${history === 1 ? '' : `-h${history}`}-r${revision}${isUnconfirmed ? '-unconfirmed' : ''}`;
+  const { clusterId, history, savedAt, revision } = description;
+  const marks = `${history === 1 ? '' : `-h${history}`}-r${revision}${description.isUnconfirmed ? UNCONFIRMED_MARK : ''}`;
   return `etcd-${clusterId}-${timeInName(savedAt)}${marks}${endingOf(description)}`;
 }
 
@@ -75,7 +81,7 @@ function parseName(name: string): Description | undefined {
     revision: BigInt(revision),
     isCompressed: !name.endsWith('.db'),
     isEncrypted: name.endsWith('.age'),
-    isUnconfirmed: name.includes('-unconfirmed'),
+    isUnconfirmed: isUnconfirmed({ path: name }),
   };
 }
 

@@ -33,7 +33,11 @@ interface Folder {
 export function removeLeftovers({ files, disk, directory, clusterId }: Folder, nowMs: number): string[] {
   const pattern = new RegExp(`^etcd-${clusterId}-\\d+\\.db\\.part$`);
   const left: string[] = [];
-  for (const name of files.list(directory).filter((each) => pattern.test(each))) {
+  const names = files.list(directory);
+  // A running save loses only the record of its comparisons, which the next run can repeat.
+  const ofComparisons = new RegExp(`^\\.etcd-${clusterId}-h\\d+\\.compared\\.[\\da-f-]{36}$`);
+  for (const name of names.filter((each) => ofComparisons.test(each))) discardTree(files, join(directory, name));
+  for (const name of names.filter((each) => pattern.test(each))) {
     const path = join(directory, name);
     if (nowMs - (disk.modifiedMs(path) ?? nowMs) > DAY_MS || hasEnded(files, path)) discardTree(files, path);
     else left.push(path);

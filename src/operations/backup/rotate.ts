@@ -26,7 +26,7 @@ type OnProgress = (done: number, total: number) => void;
 
 /**
  * Returns the rules that keep `saved` and each backup that it continues. A backup without a rule is to be removed. A damaged
- * backup is left out, so it is neither removed nor counted. The digests are checked only if there is something to remove.
+ * backup is left out, so it is neither removed nor counted.
  * @param end the time from which `keep.within` counts back
  */
 export async function planRotation(
@@ -38,21 +38,23 @@ export async function planRotation(
   const paths = new Set(earlier.map(({ path }) => path));
   const candidates = histories.backupsOf(saved.history).filter(({ path }) => paths.has(path));
   const warnings: Warning[] = [];
-  const unchecked = rulesKeeping([saved, ...candidates], keep, end);
-  if (unchecked.values().every((rules) => rules.length > 0)) return { rules: unchecked, warnings };
   const intact: BackupFile[] = [];
   for (const [done, file] of candidates.entries()) {
     onProgress?.(done, candidates.length);
-    const [isIntact, error] = [await histories.isIntact(file), histories.readErrors.get(file)];
-    const bug = bugBehind(error);
-    const problem = bug
-      ? `${file.path}: ${bugText(bug)}`
-      : `${file.path} is damaged or unreadable${error ? ` (${error.message})` : ''}`;
-    if (isIntact) intact.push(file);
-    else if (!isMissingFile(error))
-      warnings.push(warning`${problem}: it was not removed, and does not count as a backup`);
+    if (await histories.isIntact(file)) intact.push(file);
+    else warnings.push(...damageWarnings(histories, file));
   }
   return { rules: rulesKeeping([saved, ...intact], keep, end), warnings };
+}
+
+function damageWarnings({ readErrors }: Histories, file: BackupFile): Warning[] {
+  const error = readErrors.get(file);
+  if (isMissingFile(error)) return [];
+  const bug = bugBehind(error);
+  const problem = bug
+    ? `${file.path}: ${bugText(bug)}`
+    : `${file.path} is damaged or unreadable${error ? ` (${error.message})` : ''}`;
+  return [warning`${problem}: it was not removed, and does not count as a backup`];
 }
 
 /** Removes outdated backups, but only if the cluster was neither restored nor wiped between them and `saved`. */
@@ -76,6 +78,9 @@ export async function rotate(
       });
     }
   }
+  // A series whose backups are all damaged cannot be continued, and would only be reported as another history.
+  const [last] = rules.size === 1 ? histories.backupsOf(saved.history - 1) : [];
+  if (last !== undefined && !(await histories.isIntact(last))) warnings.push(...damageWarnings(histories, last));
   const unopened = new Set(histories.gaps.keys().map(({ path }) => path));
   const others = earlier.filter(({ history, path }) => history !== saved.history && !unopened.has(path));
   return { removed, warnings: [...otherHistoryWarnings(others), ...gapWarnings(histories), ...warnings] };

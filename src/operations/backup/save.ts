@@ -120,7 +120,8 @@ export async function saveBackup(dependencies: BackupDependencies, options: Back
   const clusterId = (first.header?.cluster_id ?? header?.cluster_id ?? 0n).toString(16);
   const earlier = atStart.filter((file) => file.clusterId === clusterId);
   const startMs = clock.wallMs();
-  if (options.encrypt === undefined) refusePlainAfter(earlier[0]);
+  // A restore may have given the cluster a new ID.
+  if (options.encrypt === undefined) refusePlainAfter(earlier[0] ?? atStart[0]);
   // Remove abandoned part files before checking the free space, because they may be what fills the disk.
   const leftovers = removeLeftovers({ files, disk, directory, clusterId }, startMs);
   using partLocks = new DisposableStack();

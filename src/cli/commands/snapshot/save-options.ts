@@ -4,12 +4,15 @@ import { identityFlag } from '../../command-parts/lock-flags.ts';
 import { minFreeFlag, parseMinFree } from '../../command-parts/min-free.ts';
 import { quietFlag } from '../../command-parts/quiet-flag.ts';
 import { badArgs } from '../../errors/errors.ts';
-import { bool, filePath, type FlagValues } from '../../flags/index.ts';
+import { bool, type FlagValues, singleString } from '../../flags/index.ts';
 import type { Arguments } from '../../program/command.ts';
 import { keepFlags, retentionOf } from './keep-flags.ts';
 
 export const flags = {
-  dir: filePath('save to a new file in this directory, verify it, and apply the --keep flags', { empty: 'refused' }),
+  dir: singleString('save to a new file in this directory, verify it, and apply the --keep flags', {
+    completes: 'files',
+    empty: 'refused',
+  }),
   ...keepFlags,
   compress: bool(false, 'compress the snapshot with gzip'),
   encrypt: bool(false, 'compress the snapshot, and encrypt it with age for the first key of --identity'),

@@ -1,4 +1,4 @@
-import { advice } from '../../../base/index.ts';
+import { advice, hint } from '../../../base/index.ts';
 import { salvage } from '../../../offline/rescue/index.ts';
 import { withUnpacked } from '../../../offline/snapshot/index.ts';
 import { defineCommand } from '../../program/command.ts';
@@ -9,6 +9,7 @@ import { callerFiles } from '../../process/sudo.ts';
 import { salvageReport } from './reports.ts';
 import { only } from '../../command-parts/arguments.ts';
 import { identityFlag, lockFlags, lockTimeoutMs } from '../../command-parts/lock-flags.ts';
+import { requirePlainName } from '../../command-parts/plain-name.ts';
 import { temporarySpace } from '../../io/spooled-output.ts';
 import { walDirFlag, withProgress } from './rescue.ts';
 
@@ -43,6 +44,7 @@ Exit codes: 0, the result is exact; 6, nothing is known to be missing, but no ch
     const source = only(parsed, 'salvage requires exactly one data directory or file');
     if (output === '') throw badArgs('salvage requires --output');
     if ([source, output, base].includes('-')) throw badArgs('salvage needs files: it cannot use stdin or stdout');
+    requirePlainName(output, hint`choose another --output, and encrypt that file with age afterwards`);
     if (parsed.given.has('toRev') && toRev < 2n)
       throw badArgs('--to-rev must be at least 2, the revision of the first write');
     return {

@@ -7,6 +7,7 @@ import { groupBy } from '../../../base/collections/group-by.ts';
 import { statIfPermitted } from '../../../base/index.ts';
 import { pushAll } from '../../../base/collections/long-lists.ts';
 import { localDisk } from '../disk.ts';
+import { isUnconfirmed } from '../files.ts';
 import { isNamedItself, withAges } from './ages.ts';
 import { checksumPathsOf, compareChecksums, namesChecksumFile } from './checksums.ts';
 import { findDate, WRITING_MS } from './dates.ts';
@@ -21,7 +22,6 @@ import {
   type ExaminedFile,
   type Findings,
   isEncrypted,
-  isUnconfirmed,
   nameOf,
   type UndatedBackup,
 } from './results.ts';
@@ -91,8 +91,20 @@ export async function checkBackups(paths: readonly string[], options: CheckOptio
   return { ok, nowMs, backups: described, newest, clusters, ignored, problems, warnings };
 }
 
-/** Returns the reasons why the newest sound backup of a check may not be the backup that the user needs. */
-export function doubtsAboutChoice({ backups, newest, clusters, problems, warnings }: BackupCheck): string[] {
+/** Returns the backup that a folder stands for, and the reasons why the user may need another backup. */
+export function choiceOf(check: BackupCheck): { chosen: CheckedBackup | undefined; doubts: string[] } {
+  const { backups, newest } = check;
+  const doubts = doubtsAboutNewest(check);
+  if (newest?.state !== 'sound' || !newest.hasCorruptAlarm) return { chosen: newest, doubts };
+  // The member that has sent this snapshot may be the member whose data is wrong.
+  const other = backups.slice(backups.indexOf(newest)).find((each) => each.state === 'sound' && !each.hasCorruptAlarm);
+  if (other === undefined) return { chosen: newest, doubts };
+  if ((other.revision ?? 0n) >= newest.revision) return { chosen: other, doubts };
+  const doubt = `${nameOf(newest)} has a CORRUPT alarm, so its data may be wrong, and ${nameOf(other)} lacks its last writes`;
+  return { chosen: undefined, doubts: [...doubts, doubt] };
+}
+
+function doubtsAboutNewest({ backups, newest, clusters, problems, warnings }: BackupCheck): string[] {
   const newer =
     backups
       .slice(0, newest && backups.indexOf(newest))

@@ -23,6 +23,7 @@ import {
   laterReleaseNote,
   newFormatText,
   openSource,
+  readAlarmTypes,
   seriesOf,
   SnapshotError,
   type SourceOptions,
@@ -31,6 +32,7 @@ import {
   verifySnapshot,
   withDatabase,
 } from '../../../offline/snapshot/index.ts';
+import { AlarmType } from '../../../protocol/wire/index.ts';
 import type { OnProgress } from '../download.ts';
 import { bugText } from '../errors.ts';
 import { mayHoldSnapshot } from './encrypted.ts';
@@ -58,6 +60,7 @@ interface Sound extends Described {
   readonly fingerprint: string;
   /** Whether the database has no keys. */
   readonly isEmpty: boolean;
+  readonly hasCorruptAlarm: boolean;
   /** How the database ends, if that shows whether it was saved as a snapshot. */
   readonly end?: 'digest' | 'last page';
 }
@@ -210,6 +213,7 @@ async function verifyFile(
         detail,
         revision,
         isEmpty,
+        hasCorruptAlarm: readAlarmTypes(database).includes(AlarmType.CORRUPT),
         identity,
         fingerprint,
       });

@@ -65,9 +65,6 @@ export interface Findings {
 
 export const isEncrypted = (file: Examined): boolean => file.state === 'unchecked' && file.isEncrypted === true;
 
-/** `snapshot save` gives this name to data that it cannot prove to be current, so the file's time says nothing. */
-export const isUnconfirmed = ({ path }: Pick<ExaminedFile, 'path'>): boolean => /-unconfirmed[^/\\]*$/.test(path);
-
 export const nameOf = ({ path, entry }: Pick<ExaminedFile, 'path' | 'entry'>): string =>
   entry === undefined ? path : `${path} (${entry})`;
 

@@ -4,6 +4,7 @@ import { DAY_MS } from '../../../base/time/units.ts';
 import { groupBy } from '../../../base/collections/group-by.ts';
 import { formatMs, messageOf } from '../../../base/index.ts';
 import { pushAll } from '../../../base/collections/long-lists.ts';
+import { isUnconfirmed } from '../files.ts';
 import { splitIntoClusters } from './clusters.ts';
 import { compareWithEarlier, findStalledRevision } from './compare.ts';
 import { WRITING_MS } from './dates.ts';
@@ -18,7 +19,6 @@ import {
   type CheckedBackup,
   type Findings,
   isEncrypted,
-  isUnconfirmed,
   nameOf,
 } from './results.ts';
 

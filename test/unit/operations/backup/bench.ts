@@ -10,7 +10,7 @@ import { uint64, withDigest } from '../../offline/snapshot/sample-snapshot.ts';
 /** A snapshot after changes such as `a=1 b=2 -a compact`. `a=1=7` has lease 7. */
 export function snapshotAfter(
   changes: string,
-  { otherEntries = 10, term = 2, version = '', users = [] as string[], authRevision = 1 } = {},
+  { otherEntries = 10, term = 2, version = '', users = [] as string[], authRevision = 1, isCorrupt = false } = {},
 ): Uint8Array {
   const history = new History();
   history.dropsTombstones = true;
@@ -24,7 +24,8 @@ export function snapshotAfter(
   const cluster = version === '' ? {} : { cluster: { clusterVersion: Buffer.from(version) } };
   const authUsers = Object.fromEntries(users.map((name) => [name, lengthField(1, Buffer.from(name))]));
   const auth = { authRevision: uint64(authRevision) };
-  return withDigest(history.write('/db', { meta, lease, auth, authUsers, ...cluster }).bytes('/db'));
+  const alarm = isCorrupt ? { '\x08\x01\x10\x02': new Uint8Array(0) } : {};
+  return withDigest(history.write('/db', { meta, alarm, lease, auth, authUsers, ...cluster }).bytes('/db'));
 }
 
 export const flipped = (bytes: Uint8Array, at = bytes.length - 1): Uint8Array => bytes.with(at, bytes[at]! ^ 1);

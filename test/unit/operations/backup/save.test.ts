@@ -223,3 +223,42 @@ it('snapshot save --dir never replaces a backup of the same second and revision,
   expect(again.path).toBe('/b/etcd-abc-20270101T000004Z-r3.db');
   expect((await bench.save('a=1 b=2 c=3', 0, at(1))).path).toBe('/b/etcd-abc-20270101T000001Z-r4.db');
 });
+
+it.each([false, true])(
+  'a save reports a damaged previous backup although none is due for removal (compressed: %s)',
+  async (compress) => {
+    const { path } = await bench.save('a=1', 7, { compress });
+    bench.files.put(path, flipped(bench.files.bytes(path), 100));
+    const { warnings } = await bench.save('a=1 a=2', 7, { compress });
+    expect(warnings.map(({ text }) => text)).toContainEqual(expect.stringContaining(`${path} is damaged`));
+    const second = await bench.save('a=1 a=2 a=3', 7, { compress });
+    bench.files.put(second.path, flipped(bench.files.bytes(second.path), 100));
+    const later = await bench.save('a=1 a=2 a=3 a=4', 7, { compress });
+    expect(later.warnings.map(({ text }) => text)).toContainEqual(expect.stringContaining(`${second.path} is damaged`));
+  },
+);
+
+it('after an encrypted backup of another cluster, only the first plain backup of a cluster needs encrypt: false', async () => {
+  bench.files.put('/b/etcd-def-20270102T000000Z-r2.sealed.db.gz.age', Buffer.from('encrypted'));
+  await expect(bench.save('a=1')).rejects.toMatchObject({ reason: 'unencrypted' });
+  await bench.save('a=1', 0, { encrypt: false });
+  await expect(bench.save('a=1 a=2')).resolves.toMatchObject({ revision: 3n });
+});
+
+it('a save does not open a hidden file that is no plain file, and removes what a killed run has left of it', async () => {
+  const hidden = '/b/.etcd-abc-h1.compared';
+  await bench.save('a=1', 0, { compress: true });
+  bench.files.put(`${hidden}.${crypto.randomUUID()}`, Buffer.from('partial'));
+  bench.files.put(`${hidden}.mine`, Buffer.from('a copy by the user'));
+  const stat = bench.files.stat.bind(bench.files);
+  bench.files.stat = (path) => (path === hidden ? { kind: 'other', size: 0, mode: 0o600 } : stat(path));
+  const open = vi.spyOn(bench.files, 'open');
+  await bench.save('a=1 a=2', 0, { compress: true });
+  expect(open.mock.calls.map(([path]) => path)).not.toContain(hidden);
+  expect(
+    bench.files
+      .list('/b')
+      .filter((name) => name.startsWith('.'))
+      .toSorted(),
+  ).toEqual(['.etcd-abc-h1.compared', '.etcd-abc-h1.compared.mine']);
+});

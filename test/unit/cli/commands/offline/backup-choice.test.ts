@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { runOffline } from '../../../../support/cli.ts';
+import { snapshotAfter } from '../../../operations/backup/bench.ts';
 import { named, useBackupChecks } from './backup-checks.ts';
 import { databaseOf, someHistory, v2Database, withDigest } from '../../../../support/offline/scratch.ts';
 
@@ -44,4 +45,42 @@ it('if the newest backup in a folder is damaged, snapshot get and snapshot resto
   const { code, err } = await utl('restore', folder, `--data-dir=${scratch.path('refused')}`);
   expect([code, err]).toEqual([1, expect.stringContaining('cannot choose a backup')]);
   expect(scratch.names()).not.toContain('refused');
+});
+
+const after = (changes: string) => Buffer.from(snapshotAfter(changes));
+const corrupt = (changes: string) => Buffer.from(snapshotAfter(changes, { isCorrupt: true, otherEntries: 11 }));
+
+it('a folder yields the backup before a CORRUPT alarm if that backup has the same revision', async () => {
+  const [alarmed, before] = [named(1), named(25)];
+  const folder = folderOf({ [alarmed]: corrupt('a=1'), [before]: after('a=1') });
+  expect(await utl('get', folder, 'a')).toMatchObject({
+    code: 0,
+    err: expect.stringContaining(`${before}, the newest backup without`),
+  });
+});
+
+it.each(['.db', '-unconfirmed.db'])(
+  'a folder is refused if a snapshot %s with a CORRUPT alarm is ahead, but its name works',
+  async (ending) => {
+    const [alarmed, before] = [named(1).replace(/\.db$/, ending), named(25)];
+    const folder = folderOf({ [alarmed]: corrupt('a=1 a=2'), [before]: after('a=1') });
+    expect(await utl('get', folder, 'a')).toMatchObject({
+      code: 1,
+      out: '',
+      err: expect.stringMatching(`${alarmed} has a CORRUPT.*${before}`),
+    });
+    expect(await utl('get', join(folder, alarmed), 'a')).toMatchObject({ code: 0, out: 'a\n2\n' });
+  },
+);
+
+it('a folder yields its only snapshot in spite of a CORRUPT alarm', async () => {
+  expect(await utl('get', folderOf({ [named(1)]: corrupt('a=1') }), 'a')).toMatchObject({ code: 0, out: 'a\n1\n' });
+});
+
+it('a folder yields an unconfirmed snapshot from a lost quorum if that snapshot is ahead', async () => {
+  const files = {
+    [named(1).replace(/\.db$/, '-unconfirmed.db')]: after('a=1 a=2'),
+    [named(25)]: after('a=1'),
+  };
+  expect(await utl('get', folderOf(files), 'a')).toMatchObject({ code: 0, out: 'a\n2\n' });
 });

@@ -1,5 +1,5 @@
 /** The guards of every download of a snapshot, and the lines that have to work in spite of them. */
-import { existsSync, readdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
@@ -8,7 +8,7 @@ import { localDisk } from '../../../../../src/operations/backup/disk.ts';
 import { TemporaryFileError } from '../../../../../src/base/files/temporary-space.ts';
 import { UnpackedCopies } from '../../../../../src/operations/backup/unpacked-copies.ts';
 import { decrypted, newKey } from '../../../../support/age.ts';
-import { runCli } from '../../../../support/cli.ts';
+import { runCli, runOffline } from '../../../../support/cli.ts';
 import { fakeClient, stream } from '../../../../support/fakes/fake-client.ts';
 import { fakeIo } from '../../../../support/fakes/fake-io.ts';
 import { Home } from '../../../../support/home.ts';
@@ -46,9 +46,11 @@ function fillDisk(): void {
   onTestFinished(() => spy.mockRestore());
 }
 
-it('without a quorum, a save with several endpoints keeps the data under its name, as recovery needs it, and fails', async () => {
-  expect(await save([ALIAS, file], withoutQuorum())).toMatchObject({ ...outdated, out: '' });
-  expect(readFileSync(file).equals(snapshot)).toBe(true);
+it('without a quorum, a save with several endpoints keeps the data under a marked name, and fails', async () => {
+  const marked = join(directory, 'last-unconfirmed.db');
+  const run = await save([ALIAS, file], withoutQuorum());
+  expect(run).toMatchObject({ code: 1, out: '', err: expect.stringContaining(`${marked} was kept, but it may lack`) });
+  expect([existsSync(file), readFileSync(marked).equals(snapshot)]).toEqual([false, true]);
 });
 
 it.each([
@@ -115,7 +117,9 @@ it.each(EXEMPTIONS)(
     const codeOf = async (client: ReturnType<typeof member>) =>
       (await save([...words, file], client, { env: { ...home.env, ...env } })).code;
     const failure = await codeOf(withoutQuorum());
-    expect(readFileSync(file).equals(snapshot)).toBe(true);
+    const first = failure === 0 ? file : join(directory, 'last-unconfirmed.db');
+    expect(readFileSync(first).equals(snapshot)).toBe(true);
+    rmSync(first);
     writeFileSync(file, 'newer');
     const digest = await codeOf(member({ sent: () => flipped(snapshot) }));
     const replacing = await codeOf(withoutQuorum());
@@ -187,7 +191,8 @@ it.each([
   const run = await save([words[0]!.replace('FILE', file), ...words.slice(1)], balancer, {
     env: { TMPDIR: temporary, ETCDCTL_IDENTITY: keyFile },
   });
-  const stored = words[0] === '-' ? run.io.outBytes() : readFileSync(file);
+  const path = code === 0 ? file : join(directory, 'last-unconfirmed.db');
+  const stored = words[0] === '-' ? run.io.outBytes() : readFileSync(path);
   const bytes = words.includes('--encrypt') ? await decrypted(stored, key.secret) : stored;
   const plain = words.length > 1 ? gunzipSync(bytes) : bytes;
   expect([run.code, plain.equals(code === 0 ? current : snapshot)]).toEqual([code, true]);
@@ -245,4 +250,37 @@ it('without --compress, a name that ends in .gz gets a plain file, as in Go', as
 it('snapshot save --compress - writes gzip to stdout', async () => {
   const run = await save(['--compress', '-']);
   expect([run.code, gunzipSync(run.io.outBytes()).equals(snapshot)]).toEqual([0, true]);
+});
+
+it.each([
+  [['snapshot', 'save', 'FILE', '--compress']],
+  [['snapshot', 'save', 'FILE', '--quiet']],
+  [['snapshot', 'save', 'FILE', '--encrypt=false']],
+  [['del', 'a', '--save-first', 'FILE']],
+  [['rollback', 'a', '--to-rev=1', '--yes', '--save-first', 'FILE']],
+])('%j writes no plain file whose name ends with .age', async (words) => {
+  const run = await runCli(
+    words.map((word) => word.replace('FILE', `${file}.age`)),
+    () => member(),
+  );
+  expect(run).toMatchObject({ code: 128, err: expect.stringContaining('would not be encrypted') });
+  expect(readdirSync(directory)).toEqual([]);
+});
+
+it('salvage writes no plain file whose name ends with .age', async () => {
+  writeFileSync(file, snapshot);
+  expect(await runOffline('etcdutl', ['salvage', file, `--output=${file}.age`])).toMatchObject({ code: 128 });
+  expect(readdirSync(directory)).toEqual(['last.db']);
+});
+
+it("Go's line writes a plain file whose name ends with .age", async () => {
+  await save([`${file}.age`]);
+  expect(readFileSync(`${file}.age`).equals(snapshot)).toBe(true);
+});
+
+it('snapshot save refuses a second, different --dir, and accepts the same folder twice', async () => {
+  const other = temporaryFolder('other-');
+  expect((await save([`--dir=${directory}`, `--dir=${other}`])).err).toContain('is given twice');
+  expect([readdirSync(directory), readdirSync(other)]).toEqual([[], []]);
+  expect(await save([`--dir=${other}`, `--dir=${other}`])).toMatchObject({ code: 0 });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { doubtsAboutChoice } from '../../../../../src/operations/backup/check/check-backups.ts';
+import { choiceOf } from '../../../../../src/operations/backup/check/check-backups.ts';
 import type { CheckedBackup } from '../../../../../src/operations/backup/check/results.ts';
 import { judgeSeries, type SeriesOptions } from '../../../../../src/operations/backup/check/series.ts';
 import { ago, at, backup, HOUR, nameTime, NOW_MS, options } from './evidence.ts';
@@ -156,6 +156,6 @@ describe('the choice of the newest sound backup', () => {
       ['empty', 'lost', 'history', 'cluster', 'age'],
     ],
   ])('the doubts if %s', (_, more, doubts) => {
-    expect(doubtsAboutChoice({ ...sound, ...more })).toEqual(doubts);
+    expect(choiceOf({ ...sound, ...more }).doubts).toEqual(doubts);
   });
 });
