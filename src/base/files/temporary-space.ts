@@ -7,6 +7,7 @@ import { accessSync, constants } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { attempt } from '../attempt.ts';
+import { builtins } from '../builtins.ts';
 import { discardTree } from './directories.ts';
 import { FileError } from './file-errors.ts';
 import type { File, FileSystem } from './files.ts';
@@ -41,6 +42,19 @@ const SYNC_BYTES = 4 * MIB;
 const RELEASE_BYTES = 16 * MIB;
 /** It is on a disk even on the systems whose /tmp is in memory. */
 const LARGE_DIRECTORY = '/var/tmp';
+
+const AES_KEY_BYTES = 32;
+const AES_BLOCK_BYTES = 16;
+
+let hasDecryptedData = false;
+
+/**
+ * Has to be called before this process holds data that is otherwise stored encrypted. All temporary files then encrypt
+ * what they take, because a disk keeps the blocks of a deleted file.
+ */
+export function encryptTemporaryFiles(): void {
+  hasDecryptedData = true;
+}
 
 /** What a temporary space needs from the system. */
 export interface Machine {
@@ -169,6 +183,8 @@ class TemporaryFile {
   #syncFailure: { readonly error: unknown } | undefined;
   /** The number of bytes that may be written before the room is measured again. */
   #grantedBytes = 0;
+  /** The key, which only this process has, and the position from which the file is encrypted. */
+  #encryption: { readonly key: Uint8Array; readonly start: number } | undefined;
 
   constructor(files: FileSystem, file: File, directory: string, measureRoom: () => number) {
     this.#files = files;
@@ -212,7 +228,7 @@ class TemporaryFile {
   read(into: Uint8Array, position: number): void {
     try {
       if (this.#syncFailure) throw this.#syncFailure.error;
-      if (readFully(this.#file, into, position) === into.length) return;
+      if (readFully(this.#file, into, position) === into.length) return this.#decrypt(into, position);
     } catch (error) {
       if (!(error instanceof FileError)) throw error;
       const reason = error.message.slice(`${error.operation} ${error.path}: `.length);
@@ -237,6 +253,7 @@ class TemporaryFile {
 
   /** Yields the parts of a write with their positions, as long as the room lasts. The size grows after the last part. */
   *#steps(bytes: Uint8Array): Generator<[Uint8Array, number], undefined> {
+    if (hasDecryptedData) this.#encryption ??= { key: builtins.crypto.randomBytes(AES_KEY_BYTES), start: this.#size };
     for (let at = 0; at < bytes.length; at += STEP_BYTES) {
       const part = bytes.subarray(at, at + STEP_BYTES);
       if (part.length > this.#grantedBytes) {
@@ -246,9 +263,17 @@ class TemporaryFile {
         this.#grantedBytes = Math.min(room, STEP_BYTES);
       }
       this.#grantedBytes -= part.length;
-      yield [part, this.#size + at];
+      const position = this.#size + at;
+      yield [this.#encryption ? applyCipher(this.#encryption.key, part, position) : part, position];
     }
     this.#size += bytes.length;
+  }
+
+  #decrypt(bytes: Uint8Array, position: number): void {
+    if (this.#encryption === undefined) return;
+    const { key, start } = this.#encryption;
+    const encrypted = bytes.subarray(Math.max(0, start - position));
+    encrypted.set(applyCipher(key, encrypted, Math.max(start, position)));
   }
 
   /** Syncs while the job goes on. If the previous sync has not ended, the job waits, so that little data is ever unsynced. */
@@ -290,6 +315,15 @@ class TemporaryFile {
 }
 
 export type { TemporaryFile };
+
+/** Encrypts or decrypts. In counter mode, any part of a file can be read alone. */
+function applyCipher(key: Uint8Array, bytes: Uint8Array, position: number): Uint8Array {
+  const counter = Buffer.alloc(AES_BLOCK_BYTES);
+  counter.writeBigUInt64BE(BigInt(Math.floor(position / AES_BLOCK_BYTES)), AES_BLOCK_BYTES / 2);
+  const cipher = builtins.crypto.createCipheriv('aes-256-ctr', key, counter);
+  cipher.update(counter.subarray(0, position % AES_BLOCK_BYTES));
+  return cipher.update(bytes);
+}
 
 function refusedBy(error: unknown): false {
   if (error instanceof FileError) return false;

@@ -1,4 +1,5 @@
 import { createDecipheriv, type KeyObject } from 'node:crypto';
+import { encryptTemporaryFiles } from '../../../base/files/temporary-space.ts';
 import { xsalsa20poly1305 } from '@noble/ciphers/salsa.js';
 import { asBuffer, attempt, quote } from '../../../base/index.ts';
 import type { EncryptionConfig, KeyProvider } from './config.ts';
@@ -53,6 +54,7 @@ export function decryptValue(
     return isNamed ? [{ secret: candidate.secret, payload: value.subarray(header.length) }] : [];
   });
   if (named.length === 0) return { problem: `the encryption configuration has no key ${quote(key)} of ${provider}` };
+  encryptTemporaryFiles();
   const results = named.flatMap(({ secret, payload }) => ciphers[provider](payload, secret, etcdKey) ?? []);
   // With aescbc, a wrong key passes the padding check for one in 256 values, so prefer a result that looks like an
   // object.

@@ -10,6 +10,7 @@ import {
   readLimitedFile,
 } from '../../../../base/index.ts';
 import { fileError } from '../../../../base/files/system-files.ts';
+import { encryptTemporaryFiles } from '../../../../base/files/temporary-space.ts';
 import { withoutKeyText } from '../../../../base/text/key-text.ts';
 import { SnapshotError } from '../../errors.ts';
 
@@ -108,6 +109,7 @@ export class KeyFile {
   }
 
   #read(): Promise<readonly string[]> {
+    encryptTemporaryFiles();
     return (this.#keys ??= keysIn(this.path));
   }
 }
