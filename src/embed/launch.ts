@@ -71,6 +71,8 @@ export interface LaunchDeps {
   readonly isSingleMember?: boolean;
   /** The keys to start with, for a caller that has read its data already. */
   readonly firstKeys?: List<KeyAndValue> | undefined;
+  /** See `MemberOptions.unsavedPassword`. */
+  readonly unsavedPassword?: string | undefined;
   /** Ends the reading and the writing of `data`, which can take long. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -83,7 +85,7 @@ export async function launch(options: ClusterOptions, deps: LaunchDeps): Promise
   const { signal } = deps;
   const given = settingsOf(options, randomInt(SEEDS));
   const entries = deps.firstKeys ?? (await keysOfData(options, signal));
-  const settings = withRoomFor(entries, given);
+  const settings = { ...withRoomFor(entries, given), unsavedPassword: deps.unsavedPassword };
   const tls = await clusterTls(options.tls, async () => deps.pki ?? newPki(settings));
   const { isSingleMember = false } = deps;
   const environment = new ClusterEnvironment(settings, await openClusterStorage(settings, isSingleMember), {

@@ -153,6 +153,7 @@ export class MemberProcess {
       ...(settings.series !== IMITATED_SERIES && { version: `${settings.series}.0` }),
       // A pause between the batches of a compaction would last until the clock advances.
       ...(this.#setup.clock.isVirtual && { restarts, compactionPauseMs: 0 }),
+      unsavedPassword: settings.unsavedPassword,
       ...settings.limits,
     });
     this.#gate.open(this.#member);

@@ -40,7 +40,8 @@ export interface CommonOptions {
   /**
    * The initial keys: an object, the path of a file that `etcdctl import` reads, a snapshot (a path or bytes), or the
    * data directory of a stopped member. Values that are not strings or bytes are stored as JSON. Only the latest value
-   * of each key is loaded, without its lease. The keys of locks and elections are left out.
+   * of each key is loaded, without its lease. The keys of locks and elections are left out. The cluster has no
+   * authentication unless you set `auth`, so other accounts of the host can read the keys at its port.
    */
   readonly data?: string | Uint8Array | Readonly<Record<string, unknown>> | undefined;
   /** Makes a key of each leaf of `data`, such as `/db/host`, as `etcdctl import --flatten` does. Default: false. */

@@ -12,6 +12,8 @@ export interface Settings {
   readonly dataDir: string | undefined;
   /** The root password if authentication is enabled; an empty string means that one is generated. */
   readonly rootPassword: string | undefined;
+  /** See `MemberOptions.unsavedPassword`. */
+  readonly unsavedPassword?: string | undefined;
   /** Undefined for no listener. */
   readonly listen: ListenSettings | undefined;
   readonly clock: 'system' | 'virtual';

@@ -18,6 +18,7 @@ import {
 import { counted } from '../../base/text/plural.ts';
 import type { RunningSandbox, SandboxOptions } from '../../embed/sandbox/index.ts';
 import { chooseBackup } from '../command-parts/backup-folder.ts';
+import { guardFlags } from '../command-parts/guard-flags.ts';
 import { identityFlag } from '../command-parts/lock-flags.ts';
 import { mappingFlags } from '../command-parts/mapping-flags.ts';
 import { orInterrupted } from '../command-parts/interruptible.ts';
@@ -39,6 +40,7 @@ const flags = {
     empty: 'refused',
   }),
   ...mappingFlags('with --data: '),
+  allowPartialNames: guardFlags.allowPartialNames,
   ...identityFlag,
   tls: bool(false, 'use TLS, with certificates like those of kubeadm'),
   clientCertAuth: bool(true, 'with --tls: require a certificate of every client'),
@@ -52,7 +54,7 @@ const flags = {
   tlsClientKey: credentialFile('the key of --tls-client-cert', { empty: 'ignored' }),
   auth: bool(
     false,
-    'enable authentication, with a user root (the default for the keys of a snapshot or data directory)',
+    'enable authentication, with a user root (the default for a snapshot, a data directory and Kubernetes Secrets)',
   ),
 } as const;
 
@@ -219,7 +221,7 @@ function introduction(
 function tlsOf(
   given: Omit<
     FlagValues<typeof flags>,
-    'size' | 'port' | 'dataDir' | 'data' | keyof ReturnType<typeof mappingFlags> | 'auth'
+    'size' | 'port' | 'dataDir' | 'data' | keyof ReturnType<typeof mappingFlags> | 'allowPartialNames' | 'auth'
   >,
 ): Pick<SandboxOptions, 'tls' | 'certificates' | 'clientCertAuth'> {
   const { tls, clientCertAuth, tlsCa, tlsCert, tlsKey, tlsClientCert, tlsClientKey } = given;
@@ -255,7 +257,7 @@ The shell reads none of your start-up files, runs this etcdctl, and asks before 
     flags,
     offline: true,
     options: (
-      { size, port, dataDir, data, flatten, fromPrefix, toPrefix, auth, ...tls },
+      { size, port, dataDir, data, flatten, fromPrefix, toPrefix, allowPartialNames, auth, ...tls },
       { args, argsBeforeDash, given },
     ): Options => {
       if (args.length > 0 && argsBeforeDash !== 0) {
@@ -283,7 +285,7 @@ The shell reads none of your start-up files, runs this etcdctl, and asks before 
           size,
           port,
           dataDir: dataDir || undefined,
-          ...(data !== '' && { data, ...mapping }),
+          ...(data !== '' && { data, ...mapping, allowPartialNames }),
           ...tlsOf(tls),
           ...(given.has('auth') && { auth }),
           tmpDir: tmpdir(),

@@ -47,19 +47,23 @@ const LOCK_TIMEOUT_MS = 1000;
 /** A database file begins with 8 zero bytes (the number of its first page). A text file never does. */
 const PAGE_NUMBER_BYTES = 8;
 
+const SECRETS = utf8Encode('/registry/secrets/');
+
 export type Mapping = Pick<ClusterOptions, 'flatten' | 'fromPrefix' | 'toPrefix'>;
 
 interface Reading extends Mapping, Pick<ClusterOptions, 'maxRequestBytes'> {
   readonly signal?: AbortSignal | undefined;
   readonly identity?: KeyFile | undefined;
+  /** Undefined if the caller has no such option. */
+  readonly allowPartialNames?: boolean | undefined;
   /** Holds the keys of a snapshot, and must stay open while they are used. By default they are kept in memory. */
   readonly spool?: Spool;
 }
 
 export interface FirstKeys {
   readonly entries: List<KeyAndValue>;
-  /** Whether the keys are those of a snapshot or a data directory, and so may be the secrets of a real cluster. */
-  readonly isFromDatabase: boolean;
+  /** Whether the keys may be the secrets of a real cluster: those of a snapshot or a data directory, or Kubernetes' Secrets. */
+  readonly isPrivate: boolean;
 }
 
 /**
@@ -77,7 +81,7 @@ export async function firstKeys(data: NonNullable<ClusterOptions['data']>, optio
       .filter(({ key }) => renamedKey(key, prefixes) !== undefined)
       .map(({ key, value }) => ({ key: renamedKey(key, prefixes) ?? key, value }));
     requireSelected(entries.length, prefixes);
-    if (toPrefix !== fromPrefix) requireWholeNames(found.entries, prefixes);
+    if (toPrefix !== fromPrefix && !options.allowPartialNames) requireWholeNames(found.entries, prefixes, options);
     return { ...found, entries };
   } catch (cause) {
     throw new StartError(`data: ${messageOf(cause)}`, { cause });
@@ -85,12 +89,13 @@ export async function firstKeys(data: NonNullable<ClusterOptions['data']>, optio
 }
 
 /** `import` refuses such a renaming, so the application would be tested with keys that no cluster gets. */
-function requireWholeNames(entries: List<KeyAndValue>, { fromPrefix, toPrefix }: Prefixes): void {
+function requireWholeNames(entries: List<KeyAndValue>, { fromPrefix, toPrefix }: Prefixes, options: Reading): void {
   const renaming = new Renaming(fromPrefix, toPrefix);
   for (const { key } of entries) if (hasPrefix(key, fromPrefix)) renaming.add(key);
   const doubt = renaming.doubt(['the old prefix', 'the new prefix']);
   const withSlashes = `end ${fromPrefix.length > 0 ? 'both prefixes' : 'the new prefix'} with a slash`;
-  if (doubt?.isSerious) throw new Error(`${doubt.lines[0]}: ${doubt.fix ?? withSlashes}`);
+  const asTyped = options.allowPartialNames === false ? ', or add --allow-partial-names' : '';
+  if (doubt?.isSerious) throw new Error(`${doubt.lines[0]}: ${doubt.fix ?? withSlashes}${asTyped}`);
 }
 
 async function keysOf(data: NonNullable<ClusterOptions['data']>, options: Reading): Promise<FirstKeys> {
@@ -104,7 +109,7 @@ async function keysOf(data: NonNullable<ClusterOptions['data']>, options: Readin
     return read(createReadStream(member?.database ?? data), data, options);
   }
   const entries = options.flatten ? flattened(data) : Object.entries(data).map(entryOf);
-  return { entries: List.of(entries), isFromDatabase: false };
+  return { entries: List.of(entries), isPrivate: false };
 }
 
 function flattened(data: object): readonly KeyAndValue[] {
@@ -143,14 +148,16 @@ async function read(input: Readable, path: string | undefined, options: Reading)
       const isStored = path !== undefined && nodeFiles.stat(path)?.kind !== 'other';
       if (isStored) input.destroy();
       const entries = await keysOfSnapshot(isStored ? path : limited(chunks, inputLimits.testSnapshot), options);
-      return { entries, isFromDatabase: true };
+      return { entries, isPrivate: true };
     }
     const entries = await keysOfText(chunks, path, options).catch((cause: unknown) => {
       // Report the input as an unsupported archive only after parsing it as text has failed. A valid YAML key may begin
       // with the same bytes as an archive.
       throw format === undefined ? cause : new Error(`it is ${format.name}`, { cause });
     });
-    return { entries: List.of(entries), isFromDatabase: false };
+    const fromPrefix = rawTextBytes(options.fromPrefix ?? '');
+    const isPrivate = entries.some(({ key }) => hasPrefix(key, SECRETS) && hasPrefix(key, fromPrefix));
+    return { entries: List.of(entries), isPrivate };
   } catch (cause) {
     throw new StartError(
       `data: cannot read ${path === undefined ? 'the snapshot' : quote(path)}: ${messageOf(cause)}`,

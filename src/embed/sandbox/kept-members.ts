@@ -16,7 +16,7 @@ export function markLoading(files: FileSystem, directory: string, isLoading: boo
   else if (files.stat(path) !== undefined) files.remove(path);
 }
 
-/** This file tells every later start that the keys are from a snapshot or a data directory. */
+/** This file tells every later start that the keys are from a real cluster. */
 const PRIVATE_FILE = 'private-data';
 
 export const markPrivate = (files: FileSystem, directory: string): void =>

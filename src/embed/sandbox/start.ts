@@ -27,6 +27,7 @@ export interface SandboxOptions extends Mapping {
   readonly dataDir: string | undefined;
   /** The path of the first keys, as the option `data` of `startCluster` takes it. */
   readonly data?: string | undefined;
+  readonly allowPartialNames?: boolean | undefined;
   /** The keys that open `data` if it is encrypted. */
   readonly identity?: KeyFile | undefined;
   readonly tls: boolean;
@@ -34,7 +35,7 @@ export interface SandboxOptions extends Mapping {
   readonly certificates?: TlsPaths & { readonly cert: string; readonly key: string };
   /** With generated certificates: false lets clients connect without a client certificate. */
   readonly clientCertAuth?: boolean;
-  /** If undefined, only the keys of a snapshot or a data directory get authentication, and only without client certificates. */
+  /** If undefined, only the keys of a real cluster get authentication, and only without client certificates. */
   readonly auth?: boolean | undefined;
   readonly tmpDir: string;
 }
@@ -74,7 +75,7 @@ export async function startSandbox(options: SandboxOptions, signal?: AbortSignal
     // A sandbox never returns to its first keys, so they are needed only until the members have them.
     using spool = new Spool({ memoryBytes: DATA_MEMORY_BYTES });
     const seed = options.data === undefined ? undefined : await readData(options.data, options, spool, signal);
-    if (seed?.isFromDatabase) markPrivate(files, directory);
+    if (seed?.isPrivate) markPrivate(files, directory);
     const hasDefaultAuth = options.auth === undefined && needsAuth(files, directory, options);
     const password = options.auth || hasDefaultAuth ? passwordIn(files, join(directory, PASSWORD_FILE)) : undefined;
     markLoading(files, directory, options.data !== undefined);
@@ -88,7 +89,13 @@ export async function startSandbox(options: SandboxOptions, signal?: AbortSignal
         listen: { port: options.port },
         startTimeoutMs: options.data === undefined ? START_TIMEOUT_MS : LOAD_TIMEOUT_MS,
       },
-      { openEtcd3: noClient, signal, firstKeys: seed?.entries, ...(pki && { pki: pki.issued }) },
+      {
+        openEtcd3: noClient,
+        signal,
+        firstKeys: seed?.entries,
+        unsavedPassword: password,
+        ...(pki && { pki: pki.issued }),
+      },
     );
     markLoading(files, directory, false);
     if (options.auth === false) await endKeptAuth(files, directory, cluster);

@@ -4,6 +4,7 @@ import { AUTH } from '../../storage/schema/index.ts';
 import { RoleRecord, UserRecord } from '../../protocol/wire/disk.ts';
 import type { Role, User } from '../../protocol/wire/index.ts';
 import { KeyPermissions } from './key-permissions.ts';
+import { ROOT_ROLE, ROOT_USER } from './root.ts';
 
 const ENABLED_KEY = utf8Encode(AUTH.enabled);
 const REVISION_KEY = utf8Encode(AUTH.revision);
@@ -119,12 +120,17 @@ export class AuthState {
   /**
    * Captures the current state for a snapshot. Keeping references is enough, because User and Role objects are replaced
    * and never modified.
+   * @param withoutRoot leaves out the user and the role root, and turns authentication off
    */
-  capture(): Capture {
-    const users = this.userNames().flatMap((name) => this.#users.get(name) ?? []);
-    const roles = this.roleNames().flatMap((name) => this.#roles.get(name) ?? []);
+  capture(withoutRoot = false): Capture {
+    const users = this.userNames().flatMap((name) =>
+      withoutRoot && name === ROOT_USER ? [] : (this.#users.get(name) ?? []),
+    );
+    const roles = this.roleNames().flatMap((name) =>
+      withoutRoot && name === ROOT_ROLE ? [] : (this.#roles.get(name) ?? []),
+    );
     const switches: Record[] = [[REVISION_KEY, encodeUint64(this.#revision)]];
-    if (this.#enabled !== undefined) switches.unshift([ENABLED_KEY, switchValue(this.#enabled)]);
+    if (this.#enabled !== undefined) switches.unshift([ENABLED_KEY, switchValue(this.#enabled && !withoutRoot)]);
     return new Map([
       ['auth', switches],
       ['authUsers', mapped(users, userRecord)],

@@ -125,6 +125,12 @@ export class AuthStore {
     throw etcdErrors.authFailed();
   }
 
+  /** Unlike `checkPassword`, this also works while authentication is off. */
+  async isRootPassword(password: string): Promise<boolean> {
+    const root = this.#state.user(ROOT_USER);
+    return root !== undefined && (await isPassword(password, root.password));
+  }
+
   /** Returns the request to propose for a new user, with a hash instead of the password. @throws passwordTooLong */
   async prepareUserAdd(request: AuthUserAddRequest): Promise<AuthUserAddRequest> {
     if (request.options?.no_password === true) return { ...request, password: '' };
@@ -168,8 +174,8 @@ export class AuthStore {
     return this.#state.enabled ? { name: ROOT_USER, revision: this.#state.revision } : ANONYMOUS;
   }
 
-  capture(): Capture {
-    return this.#state.capture();
+  capture(withoutRoot = false): Capture {
+    return this.#state.capture(withoutRoot);
   }
 
   #tokenOf({ token }: AuthCaller): string | undefined {

@@ -30,6 +30,7 @@ export function limitsOf(options: MemberOptions) {
     strictReconfigCheck: options.strictReconfigCheck ?? true,
     watchProgressIntervalMs: options.watchProgressIntervalMs ?? 600_000,
     watchQueueResponses: options.watchQueueResponses,
+    unsavedPassword: options.unsavedPassword,
     clientCertAuth: options.clientCertAuth ?? false,
     slowApplyMs: options.slowApplyMs ?? 100,
     corruptCheckMs: options.corruptCheckMs ?? 0,

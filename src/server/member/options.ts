@@ -94,6 +94,11 @@ export interface MemberOptions {
   /** Pause between two compaction batches. Default: 10. */
   readonly compactionPauseMs?: number;
   /**
+   * A password of root that nobody will know after this run. While root has it, the snapshots for clients have neither
+   * root nor authentication, because nobody could log in to the restored cluster.
+   */
+  readonly unsavedPassword?: string | undefined;
+  /**
    * How often the remaining TTL of long leases is checkpointed, so that a new leader does not restart their whole TTL.
    * Default: never.
    */

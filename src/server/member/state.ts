@@ -137,10 +137,10 @@ export class State {
   }
 
   /** Captures the complete content of the database at this moment. */
-  captures(): Capture[] {
+  captures({ withoutRoot = false } = {}): Capture[] {
     const { store, lessor, auth, alarms, roster, applied: position, confState, storageVersion } = this;
     const meta = [...metaRecords({ position, confState, storageVersion }), ...store.metaRecords()];
-    const parts = [store, lessor, auth, alarms, roster].map((part) => part.capture());
+    const parts = [store.capture(), lessor.capture(), auth.capture(withoutRoot), alarms.capture(), roster.capture()];
     return [...parts, metaCapture(meta)];
   }
 

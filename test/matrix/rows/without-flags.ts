@@ -106,7 +106,10 @@ export const FLAGS_WITHOUT_ROW: Readonly<Record<string, readonly string[]>> = {
     ...of('context show', 'context'),
   ],
   'configures a new cluster of its own': [
-    ...of('sandbox', 'size port data flatten from-prefix to-prefix data-dir auth tls client-cert-auth'),
+    ...of(
+      'sandbox',
+      'size port data flatten from-prefix to-prefix allow-partial-names data-dir auth tls client-cert-auth',
+    ),
     ...of('sandbox', 'tls-ca tls-cert tls-key tls-client-cert tls-client-key'),
   ],
 };

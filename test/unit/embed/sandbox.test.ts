@@ -1,10 +1,13 @@
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { nodeFiles } from '../../../src/base/files/node-files.ts';
 import { TemporarySpace } from '../../../src/base/files/temporary-space.ts';
 import { openClient } from '../../../src/client/index.ts';
 import { type SandboxOptions, startSandbox } from '../../../src/embed/sandbox/index.ts';
 import { startCluster, StartError } from '../../../src/embed/index.ts';
+import { withDatabase } from '../../../src/offline/snapshot/index.ts';
+import { keysOf } from '../../../src/offline/snapshot/read/small-buckets.ts';
 import { runPatiently } from '../../support/cli.ts';
 import { History } from '../../support/offline/history.ts';
 import { databaseOf, withDigest } from '../../support/offline/scratch.ts';
@@ -211,4 +214,66 @@ describe('a sandbox with the keys of a snapshot', () => {
     writeFileSync(data, 'secret: hidden\n');
     expect(await readersOf({ data })).toEqual(['own', 'stranger']);
   });
+
+  const SECRET_KEY = '/registry/secrets/shop/db';
+
+  it.each([
+    [
+      'a dump',
+      JSON.stringify({
+        header: {},
+        kvs: [SECRET_KEY, 'secret'].map((key) => ({ key: btoa(key), value: btoa('hidden') })),
+        count: 2,
+      }),
+    ],
+    ['an export in YAML', `${SECRET_KEY}: x\nsecret: hidden\n`],
+  ])('%s with Secrets gets authentication, unless the prefix leaves them out', async (_, text) => {
+    const data = join(temporaryFolder('export-'), 'keys');
+    writeFileSync(data, text, { mode: 0o644 });
+    expect(await readersOf({ data })).toEqual(['own', 'login']);
+    expect(await readersOf({ data, fromPrefix: 'sec' })).toEqual(['own', 'stranger']);
+    await using cluster = await startCluster({ listen: false, data });
+    expect(cluster.credentials).toBeUndefined();
+  });
+
+  /** Runs commands in a sandbox, saves a snapshot there, and returns its switch of authentication, users and roles. */
+  async function savedAuth(changes: Partial<SandboxOptions>, ...lines: string[]) {
+    const sandbox = await startSandbox({ ...options, auth: undefined, data: await snapshotFile(), ...changes });
+    onTestFinished(() => sandbox.stop());
+    const env = { ...sandbox.env };
+    const path = join(temporaryFolder('saved-'), 'saved.db');
+    for (const words of [...lines.map((line) => line.split(' ')), ['snapshot', 'save', path]]) {
+      const stdin = 'own\n';
+      expect(await runPatiently(words, openClient, { env: Object(env), stdin })).toMatchObject({ code: 0 });
+      if (words[1] === 'passwd') env['ETCDCTL_USER'] = 'root:own';
+    }
+    return withDatabase(nodeFiles, path, (database) => ({
+      isEnabled: database.bucket('auth')?.get(Buffer.from('authEnabled'))?.[0] === 1,
+      users: keysOf(database, 'authUsers'),
+      roles: keysOf(database, 'authRoles'),
+    }));
+  }
+
+  it.each([undefined, true, false])(
+    "with auth: %s, a snapshot has none of the sandbox's made-up login",
+    async (auth) => {
+      expect(await savedAuth({ auth }, 'user add app:pw')).toEqual({ isEnabled: false, users: ['app'], roles: [] });
+    },
+  );
+
+  it("a snapshot keeps the authentication after the user has set root's password", async () => {
+    const saved = await savedAuth({}, 'user passwd root --interactive=false');
+    expect(saved).toEqual({ isEnabled: true, users: ['root'], roles: ['root'] });
+  });
+});
+
+it('a sandbox refuses a prefix that doubles a slash, and names the flag that allows it', async () => {
+  const data = join(temporaryFolder('seed-'), 'seed.yaml');
+  writeFileSync(data, '/app/k: v\n');
+  const renaming = { ...options, data, fromPrefix: '/app/', toPrefix: '/new//' };
+  await expect(startSandbox({ ...renaming, allowPartialNames: false })).rejects.toThrow('or add --allow-partial-names');
+  const sandbox = await startSandbox({ ...renaming, allowPartialNames: true });
+  onTestFinished(() => sandbox.stop());
+  const { out } = await runPatiently(['get', '/new//k', `--endpoints=${sandbox.endpoints.join()}`], openClient);
+  expect(out).toBe('/new//k\nv\n');
 });

@@ -72,9 +72,11 @@ export function maintenanceApi(context: RpcContext, storage: MemberStorage): Mem
     async snapshot(caller) {
       context.refuseStopped();
       await context.checkAdmin(caller);
+      const { unsavedPassword } = core.limits;
+      const withoutRoot = unsavedPassword !== undefined && (await context.state.auth.isRootPassword(unsavedPassword));
       const version = context.state.storageVersion;
       const sinceMs = core.clock.nowMs();
-      const image = await storage.makeImage(context.state.captures());
+      const image = await storage.makeImage(context.state.captures({ withoutRoot }));
       const finish = (): void => {
         image.discard();
         core.metrics.observe('etcd_disk_backend_snapshot_duration_seconds', secondsSince(core.clock, sinceMs));
