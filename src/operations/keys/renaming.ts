@@ -9,6 +9,8 @@ const MAX_EXAMPLES = 3;
 
 export const isFolder = (key: Uint8Array): boolean => key.at(-1) === SLASH;
 
+const hasDoubledSlash = (prefix: Uint8Array): boolean => isFolder(prefix) && prefix.at(-2) === SLASH;
+
 export const asFolder = (key: Uint8Array): Uint8Array =>
   key.length === 0 || isFolder(key) ? key : Buffer.concat([key, Uint8Array.of(SLASH)]);
 
@@ -85,6 +87,9 @@ export class Renaming {
   #slashDoubt([fromLabel, toLabel]: readonly [string, string]): FolderDoubt | undefined {
     const [from, to] = [this.#from, this.#to];
     const [slash, name] = [this.#groups.get('slash'), this.#groups.get('name')];
+    // A variable that ends with a slash easily gives such a prefix, as in `$FOLDER/`.
+    if (hasDoubledSlash(to) && !hasDoubledSlash(from))
+      return { lines: [`${toLabel} ends with "//"`], isSerious: true, fix: `end ${toLabel} with only one slash` };
     if (to.length === 0 || this.#groups.size === 0) return undefined;
     // A target such as "app:" or "app-" ends with a separator of its own.
     const endsInName = !'/:.-_'.includes(String.fromCharCode(to.at(-1) ?? SLASH));

@@ -1,4 +1,4 @@
-/** Applies the guards for many keys before the first copy of a mirror. */
+/** Applies the guards for many keys before the first copy of a mirror, and before `--resync` deletes keys. */
 import { concatBytes, prefixRange, singleKey } from '../../base/index.ts';
 import { Spool } from '../../base/files/spool.ts';
 import { SpooledList } from '../../base/files/spooled-list.ts';
@@ -13,15 +13,18 @@ import type { Mirror, MirrorDependencies, MirrorOptions } from './types.ts';
 
 const locks = exempt('a single copy leaves locks out as it reads them, and a running mirror releases their copies');
 
+type Writes = Omit<Parameters<typeof admitWrites>[1], 'locks'>;
+
+async function admit(deps: MirrorDependencies, writes: Writes, options: MirrorOptions): Promise<void> {
+  const admission = await admitWrites(deps, { ...writes, locks }, options);
+  for (const each of admission.objects?.warnings ?? []) deps.onWarning(each);
+  await admission.confirm();
+}
+
 /** @throws the errors of `admitWrites` */
 export async function admitMirror(deps: MirrorDependencies, mirror: Mirror, options: MirrorOptions): Promise<void> {
   const { source, destination, rename } = mirror;
   using spool = new Spool(deps.spool);
-  async function admit(writes: Omit<Parameters<typeof admitWrites>[1], 'locks'>): Promise<void> {
-    const admission = await admitWrites(deps, { ...writes, locks }, options);
-    for (const each of admission.objects?.warnings ?? []) deps.onWarning(each);
-    await admission.confirm();
-  }
   const changes = new SpooledList(changePacking, spool);
   // A whole registry is a state that Kubernetes has been in, so only a part of a registry is checked.
   if (isInRegistry(destination.prefix.subarray(0, -1))) {
@@ -29,9 +32,18 @@ export async function admitMirror(deps: MirrorDependencies, mirror: Mirror, opti
       if (original !== undefined || options.resync) changes.push(changeOf(key, copy, original));
   }
   const store = () => storeOn(destination.client, deps.destination, destination.range);
-  await admit({ names: await namesOf(source, destination.prefix), objects: { store, changes: changes.items() } });
-  if (options.resync)
-    await admit({ names: await namesOf(destination, destination.prefix), objects: exempt('they were just checked') });
+  const names = await namesOf(source, destination.prefix);
+  await admit(deps, { names, objects: { store, changes: changes.items() } }, options);
+}
+
+/** Checks that the destination's prefix matches no keys beside its folder. @throws the errors of `admitWrites` */
+export async function admitResync(
+  deps: MirrorDependencies,
+  { destination }: Mirror,
+  options: MirrorOptions,
+): Promise<void> {
+  const names = await namesOf(destination, destination.prefix);
+  await admit(deps, { names, objects: exempt('they are checked before the first copy') }, options);
 }
 
 /** Counts the keys in and beside the folder that the prefix may stand for. */

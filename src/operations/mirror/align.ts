@@ -54,7 +54,8 @@ export async function* differences(
     // Only a new write makes the comparison of a late write fail.
     if (isEqual && !unsettled?.has(rawText(pair.key))) continue;
     if (!isEqual) guard?.(pair);
-    yield { key: pair.key, value: pair.original?.value, sourceLease, isNew: pair.copy === undefined };
+    const { key, original, copy } = pair;
+    yield { key, value: original?.value, sourceLease, copyLease: copy?.lease, isNew: copy === undefined };
   }
 }
 
@@ -67,7 +68,7 @@ export async function align(mirror: Mirror, originals: Keys, guard?: Guard): Pro
   await forEachParallel(differences(mirror, originals, guard, locks), MAX_CONCURRENT_WRITES, async (change) => {
     const { key, sourceLease } = change;
     if (sourceLease === 0n) await write(change);
-    else if (!(await leases.write(change, sourceLease, write))) {
+    else if (!(await leases.write(change, write))) {
       if (change.isNew) return;
       await write({ key, value: undefined });
     }

@@ -197,7 +197,7 @@ export class FirstCopy {
     const { key, sourceLease } = change;
     const write = (each: Change): Promise<void> => writeAlone(this.#mirror, each);
     if (sourceLease === 0n || this.#mirror.isPlain) return write(change).then(() => true);
-    if (!isLockKey(key, sourceLease)) return this.#leases.write(change, sourceLease, write);
+    if (!isLockKey(key, sourceLease)) return this.#leases.write(change, write);
     this.#locks.add(key);
     return false;
   }

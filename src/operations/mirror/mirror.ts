@@ -6,7 +6,7 @@ import { BacklogSpace } from '../backlog/backlog.ts';
 import { receiveAhead } from '../backlog/receive-ahead.ts';
 import { isFromLearner } from '../cluster/index.ts';
 import { connectToCurrent, isTransient } from '../keys/index.ts';
-import { admitMirror } from './admit.ts';
+import { admitMirror, admitResync } from './admit.ts';
 import { CheckpointFile } from './checkpoint.ts';
 import { changesCompacted, deletionsCompacted, RESYNC_HINT, MAX_ATTEMPTS, retryIfCompacted } from './compaction.ts';
 import { FirstCopy } from './first-copy.ts';
@@ -81,6 +81,7 @@ async function runWithCheckpoint(
     const mirror = { ...(await connect(dependencies, options)), unsettled };
     lock ??= lockCheckpoint(dependencies, path);
     if (files.stat(path) === undefined) await admitMirror(dependencies, mirror, options);
+    if (resync) await admitResync(dependencies, mirror, options);
     const session = await Session.open(mirror, file, pending);
     const canFollow = await session.check(resync, onWarning);
     // --resync applies only once: the user agreed to overwrite the clusters as they are now, not after a later restore.

@@ -61,6 +61,8 @@ export interface Change {
 /** A change with the ID of its key's lease at the source, or 0. */
 export interface LeasedChange extends Change {
   readonly sourceLease: bigint;
+  /** The lease that the key has at the destination. */
+  readonly copyLease?: bigint | undefined;
 }
 
 /** The steps around each write of a mirror with a checkpoint. `Ownership` describes them. */

@@ -28,7 +28,7 @@ async function start() {
   }
   await source.etcd.put('/app/config', '1');
   const expireCopy = async () => on(destination, 'lease', 'revoke', await leaseOfCopy());
-  return { source, destination, on, register, mirror, expireCopy };
+  return { source, destination, on, register, mirror, expireCopy, leaseOfCopy };
 }
 
 it('each single copy gives a leased key the TTL that remains at the source', async () => {
@@ -66,4 +66,15 @@ it('the next run gives a lease to the permanent copy of a key that has got a lea
   expect(await mirror()).toBe('permanent');
   await register(600);
   expect(await mirror()).toBe(10);
+});
+
+it("a copy keeps its lease while the source's lease lasts as long, and no lease is revoked", async () => {
+  const { destination, on, register, mirror, leaseOfCopy } = await start();
+  await register(3600);
+  await mirror();
+  const first = await leaseOfCopy();
+  expect([await mirror(), await leaseOfCopy()]).toEqual([60, first]);
+  await register(600);
+  expect(await mirror()).toBe(10);
+  expect((await on(destination, 'lease', 'list')).out).toMatch(/^found 2 leases/);
 });

@@ -2,6 +2,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { openClient } from '../../../../../src/client/index.ts';
+import { runPatiently } from '../../../../support/cli.ts';
+import { setUp } from '../../../../support/library.ts';
 import { printedArguments, printedCommands } from '../../../../support/printed-commands.ts';
 import { temporaryFolder } from '../../../../support/temporary-folder.ts';
 import { Cluster, numbered } from './cluster.ts';
@@ -60,6 +63,18 @@ describe.each(['cp', 'mv', 'import'])('%s', (command) => {
       await followHint(cluster, err);
       expect([code, err, cluster.keys()]).toEqual([0, expect.stringMatching(examples), keys]);
     });
+  });
+
+  it('a new prefix that ends with two slashes needs --allow-partial-names', async () => {
+    const cluster = new Cluster(keys);
+    const line = lineOf('/pg/', '/main//');
+    expect(await cluster.run(`${line} --yes`)).toMatchObject({
+      code: 1,
+      err: expect.stringContaining('only one slash'),
+    });
+    expect(cluster.keys()).toEqual(keys);
+    expect(await cluster.run(`${line} --allow-partial-names`)).toMatchObject({ code: 0 });
+    expect(newKeys(cluster)).toEqual(Object.keys(numbered('/main//', 4)));
   });
 
   it.each([
@@ -161,4 +176,26 @@ it("cp refuses a target that would join a lock's queue", async () => {
     err: expect.stringContaining('queue of a lock'),
   });
   expect(Object.keys(cluster.keys())).toEqual(['/a']);
+});
+
+it('import --prune deletes nothing if --to-prefix ends with two slashes', async () => {
+  const cluster = new Cluster({ '/app/db': 'old' });
+  const run = await cluster.run('import --flatten --to-prefix=/app// --prune=/app/ --yes', { stdin: 'db: new' });
+  expect([run.code, cluster.keys()]).toEqual([1, { '/app/db': 'old' }]);
+});
+
+it('make-mirror --resync deletes no keys beside the folder, also if the checkpoint exists', async () => {
+  const [source, destination] = await Promise.all([setUp({ data: { '/app/a': '1' } }), setUp()]);
+  const words = ['make-mirror', '--once', '--prefix=/app', `--checkpoint=${join(folder, 'mirror.json')}`];
+  const mirror = (...more: string[]) =>
+    runPatiently(
+      [...words, ...more, `--endpoints=${source.cluster.endpoints.join()}`, destination.cluster.endpoints[0]!],
+      openClient,
+    );
+  expect([(await mirror()).code, (await mirror('--resync')).code]).toEqual([0, 0]);
+  await destination.etcd.put('/app2/theirs', '1');
+  expect(await mirror('--resync')).toMatchObject({ code: 1, err: expect.stringContaining('--allow-partial-names') });
+  expect(await destination.cluster.dump()).toHaveProperty(['/app2/theirs']);
+  expect(await mirror('--resync', '--allow-partial-names')).toMatchObject({ code: 0 });
+  expect(await destination.cluster.dump()).toEqual({ '/app/a': '1' });
 });
