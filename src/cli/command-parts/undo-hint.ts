@@ -55,6 +55,8 @@ interface ChangedKeys {
   readonly isPrefix: boolean;
   /** Whether scripts get the undo too. */
   readonly isForScripts?: boolean;
+  /** Whether this run may have continued an interrupted run. */
+  readonly mayBeContinued?: boolean;
 }
 
 /** Like `showUndo`, for keys that may lie in separate ranges of the user's permissions. */
@@ -62,7 +64,7 @@ export async function showUndoOfKeys(
   context: Context,
   store: Connection,
   revisions: readonly bigint[],
-  { keys, isPrefix, isForScripts = false }: ChangedKeys,
+  { keys, isPrefix, isForScripts = false, mayBeContinued = false }: ChangedKeys,
 ): Promise<void> {
   if (revisions.length === 0 || !(isForScripts || showsRemarks(context))) return;
   const scopes = await undoScopes(store, keys, isPrefix);
@@ -71,4 +73,6 @@ export async function showUndoOfKeys(
       `with your permissions, the undo takes ${scopes.length} commands. Run them in order, and stop if one fails`,
     );
   for (const scope of scopes) reportUndo(context, revisions, wordsFor(scope.key, scope.isPrefix));
+  if (mayBeContinued)
+    context.report('the undo covers only this run. If an earlier run was interrupted, run its undo afterwards');
 }

@@ -1,6 +1,7 @@
 import { correction, etcdctl, type Message, printable, rawText, type ShellCommand } from '../../base/index.ts';
 import { Spool } from '../../base/files/spool.ts';
 import { createInspector } from '../../operations/cluster/index.ts';
+import { checkSizes } from '../../operations/guarded-writer/index.ts';
 import { asFolder } from '../../operations/keys/index.ts';
 import {
   applyImport,
@@ -101,7 +102,10 @@ async function importWith(context: Context, spool: Spool, options: Options): Pro
     context.print.report(report);
   }
   // The comparison is complete, so it must not fail because this user could not write the changes.
-  if (options.exitCode) return exitCodeOf(plan);
+  if (options.exitCode) {
+    await checkSizes(dependencies, plan.store, plan.changes);
+    return exitCodeOf(plan);
+  }
   await checkImport(dependencies, plan, options.dryRun);
   if (!options.dryRun) {
     const prunes = options.prune.length > 0;
@@ -119,6 +123,7 @@ async function importWith(context: Context, spool: Spool, options: Options): Pro
         keys: plan.changes.map(({ key }) => key),
         isPrefix: false,
         isForScripts: true,
+        mayBeContinued: options.resume,
       });
     if (stop !== undefined) {
       context.report(
@@ -240,6 +245,7 @@ another client is lost.`,
     resume: bool(false, 'continue an interrupted import: skip keys that already have the same value'),
   },
   mutatesCluster: ({ dryRun }) => !dryRun,
+  isCheck: ({ exitCode }) => exitCode,
   runsLong: true,
   prints: () => ['line', 'report'],
   options: (flags, { args, given }): Options => {

@@ -7,7 +7,7 @@
 export { MAX_TXN_OPS, sendInBatches } from './batches.ts';
 export { type Copy, type GuardedChange, isApplied, isUnmodified, spanOf } from './change.ts';
 export { isApiServerObject, isInRegistry } from './objects.ts';
-export { preflight, type PreflightDependencies } from './preflight.ts';
+export { checkSizes, preflight, type PreflightDependencies } from './preflight.ts';
 export { type Outcome, type Recover, type RunControl } from './run.ts';
 export { isNoSpace, NoSpaceError, type Space } from './space.ts';
 export { ConflictError, type Connection, openStore, readKeys, type WriteStore } from './store.ts';

@@ -4,6 +4,7 @@
  */
 import { NO_BYTES, warning, type Warning } from '../../base/index.ts';
 import type { List } from '../../base/collections/list.ts';
+import { failedWith } from '../../client/index.ts';
 import { Compare_CompareTarget, type Init, type TxnRequest } from '../../protocol/wire/index.ts';
 import { type MetricsDependencies, surveyingOnce, takesReadingTxns } from '../cluster/index.ts';
 import { MAX_TXN_OPS, sendInBatches } from './batches.ts';
@@ -44,7 +45,7 @@ export async function preflight(
   let largest: GuardedChange | undefined;
   for (const change of changes) {
     for (const write of writesOf([change])) demand.add(write);
-    if (largest === undefined || sizeOf(change) > sizeOf(largest)) largest = change;
+    largest = largerOf(largest, change);
   }
   // The space comes first, because the probes could raise the alarm.
   const space = await checkDemand(deps, store, demand, options.isDryRun);
@@ -68,6 +69,27 @@ export async function preflight(
     throw alarmError();
   }
   return space;
+}
+
+const largerOf = (a: GuardedChange | undefined, b: GuardedChange): GuardedChange =>
+  a === undefined || sizeOf(b) > sizeOf(a) ? b : a;
+
+/**
+ * The part of `preflight` that does not depend on the user or on the free space: each change has to fit in a request.
+ * @throws ClientError
+ */
+export async function checkSizes(
+  deps: MetricsDependencies,
+  store: Connection,
+  changes: List<GuardedChange>,
+): Promise<void> {
+  let largest: GuardedChange | undefined;
+  for (const change of changes) largest = largerOf(largest, change);
+  if (largest === undefined || !(await takesReadingTxns(deps, store))) return;
+  await store.client.kv.txn(sizeProbe(largest, { isDryRun: true }), store.bounds()).catch((error: unknown) => {
+    // etcd checks the size before the permissions.
+    if (!failedWith(error, 'permission-denied', 'no-space')) throw error;
+  });
 }
 
 /** etcd lists the roles only if authentication is disabled or the user has the role root. */

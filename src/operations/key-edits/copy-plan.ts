@@ -29,6 +29,7 @@ export interface CopyPlan {
   readonly objects: Tally;
   /** Whether Kubernetes would lose an object, or find an object under a key that is not its own. */
   readonly changesRegistry: boolean;
+  readonly isTargetEmpty: boolean;
   /** The writes and deletions that Kubernetes would see. */
   readonly objectChanges: List<Change>;
   readonly warning: Message | undefined;
@@ -88,7 +89,7 @@ export async function planCopy(dependencies: ReadDependencies, spool: Spool, opt
   const copies = new SpooledList(copyPacking(isMove, isTargetEmpty), spool);
   const objectChanges = new SpooledList(changePacking, spool);
   const found = { existing: new Tally(), locks: new Tally(), objects: new Tally() };
-  const plan = { ...found, warning, replaced: 0, equal: 0, changesRegistry: false };
+  const plan = { ...found, warning, isTargetEmpty, replaced: 0, equal: 0, changesRegistry: false };
   const add = (source: KeyValue, targets: ReadonlyMap<string, KeyValue>): void => {
     const target = targets.get(latin1(targetOf(source.key, options)));
     const copy = copyOf(source, target, options);

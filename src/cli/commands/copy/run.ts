@@ -66,7 +66,10 @@ async function copyWith(context: Context, spool: Spool, typed: CopyOptions & Gua
   bar.clear();
   const { revisions, stop } = result;
   if (stop === undefined) print.report(copyReport(countsOf(plan, result), { isMove, newKey, revisions }));
-  if (!wayBack.showIfUncertain(result)) await showUndoOfKeys(context, checked.store, revisions, { keys, isPrefix });
+  // Nothing but the keys at the target tells of an earlier run.
+  const mayBeContinued = isPrefix && !plan.isTargetEmpty && (isMove || options.ifExists !== 'fail');
+  if (!wayBack.showIfUncertain(result))
+    await showUndoOfKeys(context, checked.store, revisions, { keys, isPrefix, mayBeContinued });
   if (stop === undefined) return requireComplete(plan, result);
   const written = result.added + result.replaced;
   const progress = `${isMove ? 'mv' : 'cp'} stopped after ${written} of ${keyCount(plan.copies.length)}`;

@@ -9,6 +9,7 @@ const GET = 'the output of get in another format than JSON';
 const ETCDCTL = 'the output of another command of etcdctl';
 const ETCD = "a response of etcd's HTTP API";
 const KUBECTL = 'the output of kubectl';
+const SOPS = 'a file that sops has encrypted';
 const ERROR = 'the error message of a command';
 
 /** How the input is written. `text` is valid YAML without the name of a YAML file, so it may be a program's plain output. */
@@ -31,6 +32,7 @@ const IN_ANY_FORM: readonly Signature[] = [
   ['a manifest of Kubernetes', 'apiVersion', 'kind'],
   [KUBECTL, 'clientVersion.gitVersion'],
   ['a response of Vault', 'request_id', 'lease_duration', 'data'],
+  [SOPS, 'sops.mac', 'sops.lastmodified'],
   [ERROR, 'Error'],
   [ERROR, 'level', 'ts', 'msg'],
 ];
@@ -133,5 +135,7 @@ export class Lookalikes {
 const refusal = ([what, ...names]: Signature) =>
   invalidInput(
     `the input seems to be ${what}: it has ${names.map((name) => quote(name)).join(' and ')}`,
-    `${READABLE_INPUTS}. If these are really your keys, give them a prefix in the file, and remove it with --from-prefix=PREFIX --to-prefix=`,
+    what === SOPS
+      ? 'decrypt it first with sops --decrypt, and pipe the result to etcdctl'
+      : `${READABLE_INPUTS}. If these are really your keys, give them a prefix in the file, and remove it with --from-prefix=PREFIX --to-prefix=`,
   );

@@ -1,6 +1,9 @@
 /** Settings make the round trip from a cluster to a file, through a review, and back. */
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { openClient } from '../../../../../src/client/index.ts';
+import { runPatiently } from '../../../../support/cli.ts';
+import { setUp } from '../../../../support/library.ts';
 import { byDepth, seeds } from '../../../../support/depth.ts';
 import { bytes } from '../../../../support/fakes/key-store.ts';
 import { Random } from '../../../../support/random.ts';
@@ -78,6 +81,45 @@ it('--exit-code fails for an input without keys', async () => {
   const run = await new Cluster().run('import --dry-run --exit-code', { stdin: '{}' });
   expect(run).toMatchObject({ code: 1, err: expect.stringContaining('the input has no keys') });
 });
+
+it('--exit-code gives 1 for a value that etcd would refuse, and 8 to a user who may only read', async () => {
+  const { cluster, access } = await setUp({ auth: true, maxRequestBytes: 10_000 });
+  const run = (line: string, user = `root:${access.user?.password}`, stdin = '') =>
+    runPatiently([...line.split(' '), `--endpoints=${cluster.endpoints.join()}`, `--user=${user}`], openClient, {
+      stdin,
+    });
+  for (const line of [
+    'user add ci:pw',
+    'role add ci',
+    'role grant-permission ci read /app/ --prefix',
+    'user grant-role ci ci',
+  ])
+    await run(line);
+  const check = (bytes: number) => run('import --dry-run --exit-code', 'ci:pw', `/app/k: ${'v'.repeat(bytes)}`);
+  expect(await check(9000)).toMatchObject({ code: 8 });
+  expect(await check(11_000)).toMatchObject({ code: 1, err: expect.stringContaining('too large') });
+});
+
+it.each([
+  [
+    'YAML',
+    '/app/k: ENC[AES256_GCM,data:AA==]\nsops:\n  lastmodified: "2026-01-01T00:00:00Z"\n  mac: ENC[AES256_GCM,data:AA==]\n',
+  ],
+  ['JSON', '{"/app/k": "ENC[AES256_GCM,data:AA==]", "sops": {"lastmodified": "2026-01-01T00:00:00Z", "mac": "ENC[]"}}'],
+])('import refuses %s that sops has encrypted, and says to decrypt it', async (_, text) => {
+  for (const flag of ['', ' --flatten']) {
+    const cluster = new Cluster({ '/app/k': 'v' });
+    const { code, err } = await cluster.run(`import --if-exists=replace${flag}`, { stdin: text });
+    expect([code, err, cluster.keys()]).toEqual([1, expect.stringContaining('sops --decrypt'), { '/app/k': 'v' }]);
+  }
+});
+
+it.each(['sops: enabled', 'sops:\n  version: 3.9.0'])(
+  'import takes a key that is merely named sops: %j',
+  async (text) => {
+    expect(await new Cluster().run('import', { stdin: text })).toMatchObject({ code: 0 });
+  },
+);
 
 it('a dry run that would change nothing prints one line, also if it renames keys', async () => {
   const run = await new Cluster({ '/b/k': '1' }).run('import --to-prefix=/b/ --flatten --dry-run --exit-code', {

@@ -55,3 +55,17 @@ it.each(JOBS)('after `%s`, the printed commands also revert a write that arrives
 it('a job of one transaction announces nothing', async () => {
   expect(await new Cluster(stored).run('import', { stdin: '/a: 1\n/b: 2\n' })).toMatchObject({ code: 0, err: '' });
 });
+
+it.each([
+  ['import --prune=/app/ --yes', ' --resume'],
+  ['mv /app/ /moved/ --prefix', ''],
+  ['cp /app/ /copy/ --prefix', ' --if-exists=skip'],
+])('the undo of a continued `%s` says that it covers only that run', async (line, flag) => {
+  const cluster = new Cluster(stored);
+  const note = 'the undo covers only this run';
+  cluster.onWrite = (send, number) => (number === 2 ? Promise.reject(new Error('killed')) : send());
+  expect((await cluster.run(line, input)).code).toBe(1);
+  const io = line.startsWith('import') ? input : { tty: true };
+  expect(await cluster.run(line + flag, io)).toMatchObject({ code: 0, err: expect.stringContaining(note) });
+  expect(await new Cluster(stored).run(line, io)).toMatchObject({ err: expect.not.stringContaining(note) });
+});
