@@ -123,9 +123,30 @@ describe('the test for an interactive shell', () => {
     expect(decide(...chain)).toBe(expected);
   });
 
+  it.each([
+    ['', true],
+    ['-il', true],
+    ['--login -o vi', true],
+    ['-norc', true],
+    ['--init-file /Applications/An Editor/init.sh', true],
+    ['-C source init.fish', true],
+    ['-ic e', false],
+    ['-i -c e', false],
+    ['--rcfile aliases -ic e', false],
+    ['--command=e', false],
+    ['check.sh', false],
+    ['--noprofile -eo pipefail check.sh', false],
+  ])('a job of a shell with the arguments "%s" counts as typed by a person: %s', (words, expected) => {
+    const shell = { name: 'bash', parent: 0, group: 1, session: 1, args: () => words.split(' ') };
+    expect(isShellJob(2, (pid) => (pid === 1 ? shell : { name: 'etcdctl', parent: 1, group: 2, session: 1 }))).toBe(
+      expected,
+    );
+  });
+
   it('ps and /proc give the same facts about a process', ({ skip }) => {
     const [proc, ps] = [fromProc(process.pid), fromPs(process.pid)];
     if (proc === undefined || ps === undefined) skip('needs /proc and /bin/ps');
-    expect(proc).toMatchObject({ ...ps, parent: process.ppid });
+    expect(proc).toMatchObject({ ...ps, args: expect.any(Function), parent: process.ppid });
+    expect(ps?.args?.().join(' ')).toBe(proc?.args?.().join(' ').trim());
   });
 });
