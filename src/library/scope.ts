@@ -71,7 +71,8 @@ export class Scope<Value> {
 
   #decode(key: Uint8Array, value: Uint8Array, isApplied: boolean): Value {
     try {
-      return this.#codec.decode(value);
+      // The client shares one empty array, which a program must not get: it may transfer the buffer to a worker.
+      return this.#codec.decode(value.length === 0 ? Buffer.alloc(0) : value);
     } catch (error) {
       throw this.#codecError('decode', key, error, isApplied);
     }

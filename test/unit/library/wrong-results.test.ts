@@ -1,7 +1,7 @@
 /** The library rejects where a result would be wrong: after work without its lock, and for bytes that are no text. */
 import { once } from 'node:events';
 import { describe, expect, it, vi } from 'vitest';
-import { bytes, type Held } from '../../../src/library/index.ts';
+import { bytes, connect, type Held } from '../../../src/library/index.ts';
 import { all, eventually, linkTo, open, setUp } from '../../support/library.ts';
 
 describe('withLock', () => {
@@ -107,4 +107,19 @@ it('register writes a value above maxResponseBytes once, and writes it again onl
   await eventually(async () => expect(await direct.get('k')).toMatchObject({ createRevision: revision + 2n }));
   expect(await direct.put('later', '')).toBe(revision + 3n);
   expect(onError.mock.calls.flat().join()).not.toContain('larger');
+});
+
+it('transferring the buffer of an empty value breaks no other value', async () => {
+  const { etcd, access } = await setUp({ data: { a: '', b: '' } });
+  await using binary = await connect({ ...access, values: bytes });
+  const values = [(await binary.get('a'))!, ...(await Array.fromAsync(binary.list({ prefix: '' })))].map(
+    ({ value }) => value,
+  );
+  const buffers = values.map(({ buffer }) => buffer as ArrayBuffer);
+  expect(new Set(buffers).size).toBe(3);
+  structuredClone(values, { transfer: buffers });
+  expect([(await etcd.get('a'))?.value, await all(etcd.list({ prefix: '' }))]).toMatchObject([
+    '',
+    [{ value: '' }, { value: '' }],
+  ]);
 });
