@@ -158,11 +158,9 @@ describeReleases(releases, 'a transaction that writes and has a refused read, on
         expect(await copiesOf(name)).toBe(0);
       }
       await using etcd = await connect({ endpoints: [cluster.endpoints[0]!], user: ALICE });
-      for (const take of [
-        () => etcd.lock(name),
-        () => etcd.tryLock(name),
-        () => etcd.lead(name, async () => undefined),
-      ]) {
+      // `lead` keeps trying once etcd has created its key, which it does in the partly permitted queue.
+      const leads = name === 'blind' ? [() => etcd.lead(name, async () => undefined)] : [];
+      for (const take of [() => etcd.lock(name), () => etcd.tryLock(name), ...leads]) {
         await expect(take()).rejects.toMatchObject({ reason: 'denied' });
         expect(await copiesOf(name)).toBe(0);
       }
