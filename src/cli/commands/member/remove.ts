@@ -20,6 +20,8 @@ async function confirmRemoval(context: Context, { member, members }: FoundMember
   await confirm(io, false, { text: `${problems.join('')}${state} (members: ${all}). Remove it?` });
 }
 
+const removal = (id: string) => etcdctl`member remove ${id}`;
+
 export const command = defineCommand({
   usage: '<member: ID, name or URL>',
   examples: ['etcdctl member remove m3'],
@@ -30,7 +32,6 @@ export const command = defineCommand({
   prints: () => ['memberRemove'],
   options: (_flags, parsed) => only(parsed, 'member ID is not provided'),
   run: async (context, text) => {
-    const removal = (id: string) => etcdctl`member remove ${id}`;
     const found = await findMember(context, text, memberIdArgument, clusterAccess(context), removal);
     // There is no prompt if the member is given by its ID. Go's etcdctl has no prompt, and a script written for it may
     // run on a terminal.
