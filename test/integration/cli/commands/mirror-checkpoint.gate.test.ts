@@ -7,12 +7,15 @@ import { type Client, openClient } from '../../../../src/client/index.ts';
 import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
 import { utf8 } from '../../../support/bytes.ts';
 import { type CliRun, runCli } from '../../../support/cli.ts';
+import { byDepth } from '../../../support/depth.ts';
 import { PATIENT_ENV } from '../../../support/processes/run.ts';
 import { describeEtcd } from '../../../support/servers/describe-etcd.ts';
 import { type EtcdCluster, startCluster } from '../../../support/servers/etcd-server.ts';
 import { lastingPorts } from '../../../support/servers/ports.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 import { until } from '../../../support/until.ts';
+
+const KILLS = byDepth({ gate: 5, full: 20 });
 
 describeEtcd('make-mirror --once and --checkpoint, on etcd', (release) => {
   let clusters: readonly EtcdCluster[];
@@ -121,7 +124,7 @@ describeEtcd('make-mirror --once and --checkpoint, on etcd', (release) => {
     expect(await pairs(target, 'live/')).toEqual(await pairs(source, 'live/'));
   });
 
-  it('a mirror that is killed 20 times under writes converges without --resync', async () => {
+  it(`a mirror that is killed ${KILLS} times under writes converges without --resync`, async () => {
     const words = ['--prefix=busy/', `--checkpoint=${join(directory, 'killed')}`];
     const [from = '', to = ''] = clusters.map(({ endpoints }) => endpoints.join());
     const revisionOf = async () => (await target.kv.range({ key: utf8('busy') })).header?.revision ?? 0n;
@@ -134,7 +137,7 @@ describeEtcd('make-mirror --once and --checkpoint, on etcd', (release) => {
       return writing;
     };
     onTestFinished(stopWriting);
-    for (let round = 0; round < 20; round++) {
+    for (let round = 0; round < 20; round += 20 / KILLS) {
       // Some runs are killed while they compare the keys, and the others while they follow the changes.
       const killAt = (await revisionOf()) + BigInt(1 + round);
       const argv = ['bin/etcdctl.js', 'make-mirror', ...words, `--endpoints=${from}`, to];
