@@ -17,6 +17,7 @@ export { versionWithoutLearners } from './learners.ts';
 export { isLockAlarm, LOCK_ALARM_NAME, newLockAlarmId } from './lock-alarms.ts';
 export { findMetrics, type FoundMetrics, type MetricsDependencies, type MissingMetrics } from './member-metrics.ts';
 export { isBehindProxy, isProxy, listMembers, type MemberDirectory, memberName, votersOf } from './members.ts';
+export { moveLeaderAwayFrom, moveLeaderTo } from './move-leader.ts';
 export { probeNamespace, requireSnapshotNames } from './namespace.ts';
 export { observePeers, peersIn, type Witness } from './peers.ts';
 export { readStatuses, surveyingOnce, takesReadingTxns } from './quotas.ts';
