@@ -9,6 +9,9 @@ export const isWildcard = (host: string): boolean => ['', '0.0.0.0', '::'].inclu
 
 export const isLoopback = (host: string): boolean => /^(localhost|127\.[\d.]+|::1)$/.test(host);
 
+/** The names of the loopback that every host has, and that kubeadm puts into each member's certificates. */
+export const LOOPBACK_HOSTS: readonly string[] = ['localhost', '127.0.0.1', '::1'];
+
 export interface Address {
   /** Undefined for an endpoint without a scheme. */
   readonly scheme: string | undefined;

@@ -1,3 +1,4 @@
+import { LOOPBACK_HOSTS } from '../../base/etcd/member-urls.ts';
 import { DAY_MS } from '../../base/time/units.ts';
 import { type CertificatePair, issueAuthority, type Subject, type Validity } from './authority.ts';
 
@@ -26,7 +27,6 @@ export interface PkiOptions {
   readonly nowMs: number;
 }
 
-const LOOPBACK = ['localhost', '127.0.0.1', '::1'];
 const AUTHORITY_DAYS = 3650;
 const LEAF_DAYS = 365;
 
@@ -35,7 +35,7 @@ export async function issueEtcdPki({ hosts = [], nodeName = 'localhost', nowMs }
   const authority = await issueAuthority('etcd-ca', validFor(AUTHORITY_DAYS, nowMs));
   const member: Subject = {
     commonName: nodeName,
-    hosts: [...new Set([nodeName, ...LOOPBACK, ...hosts])],
+    hosts: [...new Set([nodeName, ...LOOPBACK_HOSTS, ...hosts])],
     // etcd also uses these certificates as client certificates, for its gateway and to connect to its peers.
     usages: ['server', 'client'],
   };

@@ -2,7 +2,7 @@ import type { JsonObject } from '../../../base/text/parse-json.ts';
 import { nameOf, objectsAt, textAt, valueAt } from '../../../ecosystem/kubernetes/fields.ts';
 import { etcdContainerOf } from '../../../host/machine/pods/container.ts';
 import { routeError } from './errors.ts';
-import { hostOf } from '../../../base/etcd/member-urls.ts';
+import { hostOf, LOOPBACK_HOSTS, urlOf } from '../../../base/etcd/member-urls.ts';
 
 export interface Pod {
   /** The pod as the API server has returned it. */
@@ -75,10 +75,10 @@ const urlsOf = (pod: Pod, flag: string): string[] =>
 export const metricsUrlsOf = (pod: Pod, host: string): string[] =>
   [...urlsOf(pod, 'listen-metrics-urls'), ...urlsOf(pod, 'listen-client-http-urls')]
     .map((url) => new URL(url))
-    .map(({ protocol, port }) => `${protocol}//${host.includes(':') ? `[${host}]` : host}:${port}`);
+    .map(({ protocol, port }) => urlOf(protocol.slice(0, -1), host, port));
 
 function candidates({ named, all }: Pods, host: string): readonly Pod[] {
-  if (['localhost', '127.0.0.1', '::1'].includes(host)) return [named];
+  if (LOOPBACK_HOSTS.includes(host)) return [named];
   const rules: readonly ((pod: Pod) => boolean)[] = [
     (pod) => urlsOf(pod, 'advertise-client-urls').some((url) => hostOf(url) === host),
     (pod) => pod.ips.includes(host),
