@@ -23,12 +23,16 @@ it('a defragmentation reads only a small part of the database in each turn of th
   let nowMs = 0;
   clock.nowMs = () => (nowMs += 1000);
   let mostBytes = (state.bytesInTurn = 0);
+  let allBytes = 0;
   const done = backend.defragment().finally(() => (state.isOver = true));
   while (!state.isOver || state.bytesInTurn > 0) {
     mostBytes = Math.max(mostBytes, state.bytesInTurn);
+    allBytes += state.bytesInTurn;
     state.bytesInTurn = 0;
     await new Promise((resolve) => setImmediate(resolve));
   }
   await done;
+  // Every value has to be read through the counted file.
+  expect(allBytes).toBeGreaterThanOrEqual(3000 * 1000);
   expect(mostBytes).toBeLessThan(backend.sizes().sizeBytes / 2);
 });
