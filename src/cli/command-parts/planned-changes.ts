@@ -6,7 +6,8 @@ import { changeKind } from '../../operations/rollback/index.ts';
 import { badFeature, commandError } from '../errors/errors.ts';
 import { bool } from '../flags/index.ts';
 import { canAsk } from '../io/confirm.ts';
-import { changeMarks, keyText } from '../printers/stored.ts';
+import { changeMarks } from '../printers/key-changes.ts';
+import { keyText } from '../printers/keys-and-values.ts';
 import type { Context } from '../program/context.ts';
 import { readEncryptionConfig } from './values/encryption-config.ts';
 

@@ -16,7 +16,7 @@ import {
   writeFields,
 } from '../../printers/report.ts';
 import { type Field, Struct } from '../../printers/shapes/struct.ts';
-import { keyLine, keyText } from '../../printers/stored.ts';
+import { keyLine, keyText } from '../../printers/keys-and-values.ts';
 import type { UsageJson } from '../../printers/documents/keys.ts';
 
 type Measure = JsonColumn<UsageRow, UsageJson>;

@@ -3,7 +3,7 @@ import type { Match, SelectedKey } from '../../../operations/search/index.ts';
 import type { GrepCountJson, GrepJson } from '../../printers/documents/keys.ts';
 import { factTable, type Line, type Report, type View } from '../../printers/report.ts';
 import { jsonObject, type Struct } from '../../printers/shapes/struct.ts';
-import { keyLine, keyText } from '../../printers/stored.ts';
+import { keyLine, keyText } from '../../printers/keys-and-values.ts';
 
 /** The report for some of the selected keys. */
 export const selectedReport = (keys: readonly SelectedKey[]): Report => ({

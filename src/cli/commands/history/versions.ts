@@ -8,7 +8,7 @@ import { diffLines } from '../../printers/decoded/line-diff.ts';
 import { decodedText } from '../../printers/decoded/text.ts';
 import type { PrintedEvent } from '../../printers/index.ts';
 import { printTo } from '../../printers/sink.ts';
-import { keyText, valueText } from '../../printers/stored.ts';
+import { keyText, valueText } from '../../printers/keys-and-values.ts';
 import { eventTypeName, hex16 } from '../../printers/text.ts';
 import type { Context } from '../../program/context.ts';
 import { printLines } from '../../command-parts/print-lines.ts';

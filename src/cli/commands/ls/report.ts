@@ -1,7 +1,7 @@
 import { formatSize } from '../../../base/index.ts';
 import type { ListEntry, TreeEntry } from '../../../operations/list/index.ts';
 import { type JsonColumn, type Report, streamReport } from '../../printers/report.ts';
-import { keyLine, keyText } from '../../printers/stored.ts';
+import { keyLine, keyText } from '../../printers/keys-and-values.ts';
 import type { LsJson } from '../../printers/documents/keys.ts';
 
 const columns: readonly JsonColumn<ListEntry, LsJson>[] = [

@@ -3,7 +3,8 @@ import { changeKind, inKeyOrder, type RollbackPlan } from '../../../operations/r
 import { changeLines, changesJson, isLeased } from '../../command-parts/planned-changes.ts';
 import { factTable, type Report } from '../../printers/report.ts';
 import { type Shape, structOf } from '../../printers/shapes/struct.ts';
-import { type ChangeKind, keyText } from '../../printers/stored.ts';
+import type { ChangeKind } from '../../printers/key-changes.ts';
+import { keyText } from '../../printers/keys-and-values.ts';
 import type { RollbackJson } from '../../printers/documents/keys.ts';
 
 type Outcome = Pick<RollbackPlan, 'changes' | 'skipped' | 'permanent'>;

@@ -8,7 +8,8 @@ import { readEncryptionConfig } from '../../command-parts/values/encryption-conf
 import { writeKv } from '../../printers/fields/kv.ts';
 import type { Report } from '../../printers/report.ts';
 import { jsonObject } from '../../printers/shapes/struct.ts';
-import { changedKey, changeKind, changeMarks, changeRows, keyLine } from '../../printers/stored.ts';
+import { changedKey, changeKind, changeMarks, changeRows } from '../../printers/key-changes.ts';
+import { keyLine } from '../../printers/keys-and-values.ts';
 import { defineCommand, type Arguments } from '../../program/command.ts';
 import { scanProgress } from '../../io/long-work.ts';
 import type { Context } from '../../program/context.ts';

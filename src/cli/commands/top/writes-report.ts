@@ -16,7 +16,7 @@ import {
 import { Struct } from '../../printers/shapes/struct.ts';
 import { fitNames, widthOf } from '../../printers/shorten.ts';
 import { displayWidth } from '../../printers/table/width.ts';
-import { keyText } from '../../printers/stored.ts';
+import { keyText } from '../../printers/keys-and-values.ts';
 import { nameField } from '../du/report.ts';
 import type { WriteOptions } from './options.ts';
 import type { WritesJson } from '../../printers/documents/keys.ts';

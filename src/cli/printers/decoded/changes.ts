@@ -19,7 +19,8 @@ import type { Event, KeyValue } from '../../../protocol/wire/index.ts';
 import type { PrinterOptions } from '../options.ts';
 import { diffLines } from './line-diff.ts';
 import { decodedText } from './text.ts';
-import { changedKey, changeKind, changeMarks, keyText } from '../stored.ts';
+import { changedKey, changeKind, changeMarks } from '../key-changes.ts';
+import { keyText } from '../keys-and-values.ts';
 
 const deleted = 1;
 

@@ -3,7 +3,7 @@ import { utf8DecodeStrict } from '../../../base/index.ts';
 import type { DecodedValue, Decoder } from '../../../ecosystem/kubernetes/index.ts';
 import type { KeyChange } from '../../../offline/snapshot/index.ts';
 import type { KeyValue } from '../../../protocol/wire/index.ts';
-import { changeKind } from '../stored.ts';
+import { changeKind } from '../key-changes.ts';
 import { hex } from '../text.ts';
 import { YamlBinary } from './yaml-text.ts';
 import type { DecodedDiffJson, DecodedPairJson } from '../documents/decoded.ts';

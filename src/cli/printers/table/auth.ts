@@ -1,7 +1,7 @@
 import { equalBytes, prefixEnd, rawTextBytes } from '../../../base/index.ts';
 import type { Permission } from '../../../protocol/wire/index.ts';
 import type { Printer } from '../printer.ts';
-import { keyText } from '../stored.ts';
+import { keyText } from '../keys-and-values.ts';
 import { permissionTypeName } from '../text.ts';
 import type { Show } from './show.ts';
 

@@ -4,7 +4,8 @@ import { decodedText } from '../decoded/text.ts';
 import type { PrinterOptions } from '../options.ts';
 import type { Printer } from '../printer.ts';
 import { changedLines } from '../decoded/changes.ts';
-import { changeRows, valueText } from '../stored.ts';
+import { changeRows } from '../key-changes.ts';
+import { valueText } from '../keys-and-values.ts';
 import { showRange, showUpdate, type ValueText } from './kv.ts';
 import { showTo } from './show.ts';
 

@@ -6,7 +6,7 @@ import type { Printer } from '../printer.ts';
 import { factTable } from '../report.ts';
 import { hashKvRows, healthRows, offlineHashRows, snapshotRows } from '../rows.ts';
 import { statusRows } from '../status-columns.ts';
-import { keyText } from '../stored.ts';
+import { keyText } from '../keys-and-values.ts';
 import { hex16 } from '../text.ts';
 import { authTables } from './auth.ts';
 import { clusterTables } from './cluster.ts';

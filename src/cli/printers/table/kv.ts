@@ -9,7 +9,7 @@ import type {
   TxnResponse,
 } from '../../../protocol/wire/index.ts';
 import type { PrintedUpdate, Printer, RemainingTtls } from '../printer.ts';
-import { keyText, valueText } from '../stored.ts';
+import { keyText, valueText } from '../keys-and-values.ts';
 import { eventTypeName, hex16 } from '../text.ts';
 import type { Cell } from './draw.ts';
 import { rowsOf, type Show } from './show.ts';
