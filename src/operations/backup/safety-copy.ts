@@ -5,7 +5,7 @@
 import { allKeys, cause, equalBytes, hint, type KeyRange, printable } from '../../base/index.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { eachKey, keyAfter, readPages, usualSize } from '../../client/pages/pages.ts';
-import { type Database, identityOf, liveKeys } from '../../offline/snapshot/index.ts';
+import { canCountersFollow, type Database, identityOf, liveKeys } from '../../offline/snapshot/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 import { type Inspector, isProxy, requireSnapshotNames } from '../cluster/index.ts';
@@ -41,7 +41,8 @@ const openReader = ({ access, signal }: Dependencies): Promise<KeyReader> =>
  * @throws OperationError `unfit-snapshot`, `not-current`; ClientError
  */
 export async function requireSameHistory(deps: Dependencies, database: Database): Promise<bigint> {
-  const { revision, index, memberIds } = identityOf(database);
+  const identity = identityOf(database);
+  const { revision, compacted, memberIds } = identity;
   const reader = await openReader(deps);
   const { access, inspector } = deps;
   const metrics = inspector && { access, inspector };
@@ -51,9 +52,9 @@ export async function requireSameHistory(deps: Dependencies, database: Database)
   // The gRPC proxy lists only itself. Before etcd 3.5, a database does not always list its members.
   if (!isProxy({ members }) && memberIds.length > 0 && !members.some(({ ID }) => memberIds.includes(ID.toString(16))))
     throw foreign(database, 'it has other members');
-  // Every revision needs its own entry in the log, and a restore starts a new log.
-  const { raftIndex } = await client.maintenance.status(reader.bounds());
-  if (reader.revision < revision || raftIndex - index < reader.revision - revision)
+  const { raftIndex: index, raftTerm: term } = await client.maintenance.status(reader.bounds());
+  // etcd does not tell its compacted revision.
+  if (!canCountersFollow(identity, { revision: reader.revision, index, term, compacted, precision: 'exact' }))
     throw foreign(database, 'the cluster was restored or emptied since it was saved');
   // etcd loads the values of a page even if it sends only the keys. With the values, the pages adapt to their size.
   const { pages } = await readPages(reader.range, allKeys(), { ...usualSize, keys: SAMPLE_PAGE_KEYS });
