@@ -1,6 +1,7 @@
 /**
- * Corrects the times of backups whose mtimes only show when they were copied. The zone of a name is often unknown, so
- * the time of a copy can fit several names of a job, and the order of copying would then decide which is the newest.
+ * `cp -r` gives each backup the time of the copy as its mtime, and copies in any order. A name without a zone or without a
+ * time of day fits many mtimes, so an older backup could then pass for the newest. But a job saves its backups in the order
+ * of their names. So the backup with the next date limits the time of the backup before it.
  */
 import { groupBy } from '../../../base/collections/group-by.ts';
 import { WRITING_MS } from './dates.ts';
@@ -17,33 +18,49 @@ const dependsOnMtime = (backup: CheckedBackup): backup is NamedBackup =>
   (backup.timeFrom === 'mtime' || !backup.nameTime.hasTime) &&
   backup.savedAtMs !== undefined;
 
-/** A correction never makes a backup newer. */
+/** The latest time at which a backup can have been saved, and what shows that. */
+type Limit = Pick<NamedBackup, 'savedAtMs' | 'timeFrom'>;
+
+/** Lowers the time of each backup to its limit. No backup gets newer, so an old backup never passes for a recent backup. */
 export function withoutOrderOfCopying(backups: readonly CheckedBackup[]): CheckedBackup[] {
   const named = backups.filter(dependsOnMtime).toSorted((a, b) => b.nameTime.earliestMs - a.nameTime.earliestMs);
-  const corrected = new Map<CheckedBackup, NamedBackup>();
-  const correct = (backup: NamedBackup, savedAtMs: number, timeFrom: CheckedBackup['timeFrom']): void => {
-    if (savedAtMs < backup.savedAtMs) corrected.set(backup, { ...backup, savedAtMs, ownTimeMs: savedAtMs, timeFrom });
-  };
+  const lowered = new Map<CheckedBackup, NamedBackup>();
   for (const job of groupBy(named, jobKeyOf).values()) {
-    const dates = [...groupBy(job, ({ nameTime }) => String(nameTime.earliestMs)).values()];
-    for (const [at, [next]] of dates.entries()) {
+    const newestDateFirst = [...groupBy(job, ({ nameTime }) => String(nameTime.earliestMs)).values()];
+    for (const [at, [next]] of newestDateFirst.entries()) {
       if (next === undefined) continue;
-      for (const backup of dates[at + 1] ?? []) {
-        if (wasCopiedNextMorning(backup, next)) correct(backup, next.nameTime.earliestMs - 1000, 'name');
-        else if (gapMsOf(next, backup) < COPY_WINDOW_MS)
-          correct(backup, (corrected.get(next) ?? next).savedAtMs - 1, 'mtime');
+      for (const backup of newestDateFirst[at + 1] ?? []) {
+        const limit = limitByName(backup, next) ?? limitByMtime(backup, next, lowered.get(next) ?? next);
+        if (limit !== undefined && limit.savedAtMs < backup.savedAtMs)
+          lowered.set(backup, { ...backup, ...limit, ownTimeMs: limit.savedAtMs });
       }
     }
   }
-  return backups.map((backup) => corrected.get(backup) ?? backup);
+  return backups.map((backup) => lowered.get(backup) ?? backup);
 }
 
 /**
- * East of Greenwich, an mtime in the next morning fits a name whose day is in UTC. But if the backup of the next day was
- * written before midnight UTC, or only minutes after this file, the names are in local time, and the mtime is from
- * a copy.
+ * Limits a backup that is named by its day to the last second before the day of `next`.
+ *
+ * In Tokyo, `etcd-20260120.db` may have an mtime of 08:00 on the 21st, which is 23:00 UTC on the 20th. That is the true time
+ * of a job that takes its names from UTC. But such a job cannot have written `etcd-20260121.db` before midnight UTC, and a
+ * daily job does not write two files within minutes. In both cases, the mtime is that of a copy.
  */
-const wasCopiedNextMorning = ({ nameTime, savedAtMs }: NamedBackup, next: NamedBackup): boolean =>
-  !nameTime.hasTime &&
-  savedAtMs >= next.nameTime.earliestMs &&
-  next.savedAtMs <= Math.max(nameTime.latestMs, savedAtMs + WRITING_MS);
+function limitByName(backup: NamedBackup, next: NamedBackup): Limit | undefined {
+  const nextDayMs = next.nameTime.earliestMs;
+  if (backup.nameTime.hasTime || backup.savedAtMs < nextDayMs) return undefined;
+  const isNextWrittenOnSameDay = next.savedAtMs <= backup.nameTime.latestMs;
+  const isNextWrittenWithinMinutes = next.savedAtMs <= backup.savedAtMs + WRITING_MS;
+  if (!isNextWrittenOnSameDay && !isNextWrittenWithinMinutes) return undefined;
+  return { savedAtMs: nextDayMs - 1000, timeFrom: 'name' };
+}
+
+/**
+ * Limits a backup to the moment before `next`, which restores the order of the names. If the backup was written a minute or
+ * more after `next`, the two were not copied together, and a wrong clock may have named `next`.
+ * @param loweredNext `next` after its own limit was applied
+ */
+function limitByMtime(backup: NamedBackup, next: NamedBackup, loweredNext: NamedBackup): Limit | undefined {
+  const isClearlyLater = gapMsOf(next, backup) >= COPY_WINDOW_MS;
+  return isClearlyLater ? undefined : { savedAtMs: loweredNext.savedAtMs - 1, timeFrom: 'mtime' };
+}
