@@ -1,0 +1,71 @@
+/** A script writes `--force=$FORCE`, so the value of a switch has to decide, and not its presence. */
+import { expect, it } from 'vitest';
+import { etcdctlTree } from '../../../../src/cli/etcdctl-tree.ts';
+import { etcdutlTree } from '../../../../src/cli/etcdutl-tree.ts';
+import { flagName } from '../../../../src/cli/flags/index.ts';
+import { runOn } from '../../../../src/cli/io/run.ts';
+import type { CommandNode } from '../../../../src/cli/program/command-node.ts';
+import { parse } from '../../../../src/cli/program/parse.ts';
+import { textOf } from '../../../support/advice.ts';
+import { allCommands } from '../../../support/command-tree.ts';
+import { fakeIo } from '../../../support/fakes/fake-io.ts';
+import { wordsOf } from '../../../support/words.ts';
+
+/** Without one of these switches, something else decides, so that both values differ from its absence. */
+const THREE_STATES: Readonly<Record<string, string>> = {
+  decode: 'a terminal gets decoded values',
+  'defrag moveLeader': '--cluster moves the leader',
+  'context add protected': 'a context that is replaced keeps its protection',
+  'snapshot save encrypt': '--identity is refused unless the line says whether to encrypt',
+  'sandbox auth': 'the data decides',
+};
+
+/** What the command would run with, or undefined if the line is refused. Nothing is contacted. */
+async function optionsOf(tool: CommandNode, argv: readonly string[], key: string, usual: unknown) {
+  const openClient = () => Promise.reject(new Error('unexpected connection'));
+  const invocation = await parse({ ...runOn(fakeIo()), tool, argv, openClient });
+  if (typeof invocation === 'number') return undefined;
+  const { options, mutation } = invocation;
+  const plain = (name: string, value: unknown): unknown => {
+    // Some commands keep the typed flags, to store them or to repeat them in a hint.
+    if (name === key && value === usual) return undefined;
+    return typeof value === 'bigint' ? String(value) : value;
+  };
+  return JSON.stringify({ options, mutation }, plain, 1);
+}
+
+const switches = await Promise.all(
+  [etcdctlTree, etcdutlTree].map(async (tool) =>
+    (await allCommands(tool)).flatMap(([name, { flags, examples }]) => {
+      const lines = examples
+        .map((example) => /\betcd[cu]tl ([^|<>;&$]*)/.exec(textOf(example))?.[1]?.trim() ?? '')
+        .filter((line) => `${line} `.startsWith(`${name} `));
+      return Object.entries(flags)
+        .filter(
+          ([key, { typeName }]) => typeName === 'bool' && !(key in THREE_STATES || `${name} ${key}` in THREE_STATES),
+        )
+        .map(([key, spec]) => ({ tool, name, lines, key, flag: `--${flagName(key)}`, usual: spec.default }));
+    }),
+  ),
+);
+
+it.each(switches.flat().map((each) => [`${each.tool.name} ${each.name} ${each.flag}=${each.usual}`, each] as const))(
+  '`%s` does the same as a line without the flag, or is refused',
+  async (_, { tool, name, lines, key, flag, usual }) => {
+    let compared = 0;
+    for (const line of lines) {
+      const path = name.split(' ');
+      const rest = wordsOf(line)
+        .slice(path.length)
+        .filter((word) => word.split('=')[0] !== flag);
+      const without = await optionsOf(tool, [...path, ...rest], key, usual);
+      for (const added of [[`${flag}=${usual}`], [`${flag}=${!usual}`, `${flag}=${usual}`]]) {
+        const options = await optionsOf(tool, [...path, ...added, ...rest], key, usual);
+        if (options === undefined) continue;
+        expect(options, `${line}, with ${added.join(' ')}`).toBe(without);
+        compared += 1;
+      }
+    }
+    expect(compared, 'no example of the command accepts the flag').toBeGreaterThan(0);
+  },
+);
