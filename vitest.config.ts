@@ -68,7 +68,7 @@ const project = (name: string, files: readonly string[]) => ({
     env: {
       SCENARIO_SERVERS: name === 'system' ? 'real' : 'own',
       TEST_DEPTH: process.env['TEST_DEPTH'] || (LIGHT_PROJECTS.includes(name) ? 'gate' : 'full'),
-      // Reading these certificates triples the time that Node.js takes to start.
+      // Each Node.js that uses TLS would read these certificates.
       ...(LIGHT_PROJECTS.includes(name) && { NODE_EXTRA_CA_CERTS: '' }),
       ...(name === 'parity' && depthOf(process.env) === 'gate' && STANDALONE),
     },

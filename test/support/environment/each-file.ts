@@ -1,9 +1,7 @@
 /** Runs before each test file. */
 import { mkdtempSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
-import { afterAll, afterEach, beforeEach, expect } from 'vitest';
-import { root } from '../../../tools/project.ts';
-import { tierOf } from '../../tiers.ts';
+import { dirname, join } from 'node:path';
+import { afterAll, afterEach, beforeEach } from 'vitest';
 import { cleanups } from '../cleanups.ts';
 import '../equal-bytes.ts';
 import { stderrOfChildren } from '../processes/run.ts';
@@ -14,10 +12,6 @@ confine();
 
 // A context that one file saves must not become the current context of another file.
 process.env['HOME'] = mkdtempSync(join(dirname(process.env['TEST_ETCD_HOST_ROOT']!), 'home-'));
-
-// In the gate, only the tests of the package use the network. Node.js starts three times as fast without these certificates.
-const file = relative(root, expect.getState().testPath ?? '');
-if (tierOf(file) === 'gate' && !file.startsWith('test/integration/package/')) process.env['NODE_EXTRA_CA_CERTS'] = '';
 
 function reportRefused(): void {
   const addresses = [...new Set(refusedAddresses.splice(0))];
