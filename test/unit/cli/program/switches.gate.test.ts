@@ -49,23 +49,37 @@ const switches = await Promise.all(
   ),
 );
 
-it.each(switches.flat().map((each) => [`${each.tool.name} ${each.name} ${each.flag}=${each.usual}`, each] as const))(
-  '`%s` does the same as a line without the flag, or is refused',
-  async (_, { tool, name, lines, key, flag, usual }) => {
-    let compared = 0;
-    for (const line of lines) {
-      const path = name.split(' ');
-      const rest = wordsOf(line)
-        .slice(path.length)
-        .filter((word) => word.split('=')[0] !== flag);
-      const without = await optionsOf(tool, [...path, ...rest], key, usual);
-      for (const added of [[`${flag}=${usual}`], [`${flag}=${!usual}`, `${flag}=${usual}`]]) {
-        const options = await optionsOf(tool, [...path, ...added, ...rest], key, usual);
-        if (options === undefined) continue;
-        expect(options, `${line}, with ${added.join(' ')}`).toBe(without);
-        compared += 1;
-      }
-    }
-    expect(compared, 'no example of the command accepts the flag').toBeGreaterThan(0);
+const cases = switches.flat().map((each) => [`${each.tool.name} ${each.name} ${each.flag}`, each] as const);
+
+/** For each example that accepts these words, the options with the words and without the flag. */
+async function compare({ tool, name, lines, key, flag, usual }: (typeof cases)[number][1], added: readonly string[]) {
+  const path = name.split(' ');
+  const pairs = [];
+  for (const line of lines) {
+    const rest = wordsOf(line).filter((word, at) => at >= path.length && word.split('=')[0] !== flag);
+    const options = await optionsOf(tool, [...path, ...added, ...rest], key, usual);
+    if (options !== undefined)
+      pairs.push({ line, options, without: await optionsOf(tool, [...path, ...rest], key, usual) });
+  }
+  return pairs;
+}
+
+it.each(cases)('`%s` with its default value does the same as no flag, or is refused', async (_, each) => {
+  const { flag, usual } = each;
+  const pairs = [
+    ...(await compare(each, [`${flag}=${usual}`])),
+    ...(await compare(each, [`${flag}=${!usual}`, `${flag}=${usual}`])),
+  ];
+  expect(pairs, 'no example of the command accepts the flag').not.toEqual([]);
+  for (const { line, options, without } of pairs) expect(options, line).toBe(without);
+});
+
+// A command accepts --prefix by convention, even if its argument is always a prefix. --interactive ends up inside a
+// function, which cannot be compared.
+it.each(cases.filter(([, { key, usual }]) => usual === true && key !== 'prefix' && key !== 'interactive'))(
+  '`%s=false` is not ignored',
+  async (_, each) => {
+    const pairs = await compare(each, [`${each.flag}=false`]);
+    expect(pairs.filter(({ options, without }) => options !== without)).not.toEqual([]);
   },
 );

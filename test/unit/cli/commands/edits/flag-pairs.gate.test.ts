@@ -16,10 +16,13 @@ const FROM_APP = [...APP, '/app2', '/z'];
 const LINES: Readonly<Record<string, { readonly plain: string[] } & Readonly<Record<string, string[]>>>> = {
   'del /app/': { plain: ['/app/'], prefix: APP, fromKey: FROM_APP },
   'del /app/*': { plain: ['/app/*'], glob: APP, fromKey: FROM_APP.slice(1) },
+  'del /app/ --prefix': { plain: APP },
+  'del /app/* --glob': { plain: APP },
   'del /app/ /app/y': { plain: APP.slice(0, -1) },
   'del /app/ --if-value=2': { plain: ['/app/'] },
   'del /app/ --if-value=other': { plain: [] },
   'mv /app/ /new/': { plain: ['/app/'], prefix: APP },
+  'mv /app/ /new/ --prefix': { plain: APP },
   'mv /app/x /app/y --if-exists=skip': { plain: [] },
   'mv /app/x /app/y --if-exists=replace': { plain: ['/app/x'] },
   'cp /app/ /new/': { plain: [] },
@@ -28,6 +31,7 @@ const LINES: Readonly<Record<string, { readonly plain: string[] } & Readonly<Rec
   'import --if-exists=replace --prune=/app/': { plain: ['/app/', '/app/*', '/app/y'] },
   'import --if-exists=skip --prune=/app/': { plain: ['/app/', '/app/*', '/app/y'] },
   'rollback /app/ --to-rev=2': { plain: ['/app/'], prefix: APP, fromKey: FROM_APP },
+  'rollback /app/ --to-rev=2 --prefix': { plain: APP },
   'rollback /app/ /app/y --to-rev=2': { plain: APP.slice(0, -1) },
 };
 
@@ -46,7 +50,9 @@ it('each command with --dry-run has a line, or a reason why it needs none', () =
 
 describe.each(Object.entries(LINES))('%s', (line, deletes) => {
   const { flags } = commands.get(line.split(' ')[0]!)!;
-  const switches = Object.keys(flags).filter((key) => flags[key]?.typeName === 'bool');
+  const switches = Object.keys(flags).filter(
+    (key) => flags[key]?.typeName === 'bool' && !line.includes(`--${flagName(key)}`),
+  );
 
   async function run(values: Readonly<Record<string, boolean>>) {
     const cluster = new Cluster(STORED);
