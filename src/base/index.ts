@@ -40,7 +40,6 @@ export { atTurnEnd, oneAtATime, soon } from './soon.ts';
 export { maxInt64, maxUint64, parseBool, parseInt64, parseUint64 } from './go/number.ts';
 export { quote, quoteRune } from './go/quote.ts';
 export { atLeast, checkLimit, type InputLimit, InputLimitError, inputLimits } from './input/limits.ts';
-export { LineSplitter } from './input/line-splitter.ts';
 export { peek } from './input/peek.ts';
 export { limited, readLimited, readLimitedFile } from './input/read-limited.ts';
 export { type LogEvent, logOf, type LogSink, type LogValue } from './log-event.ts';

@@ -1,4 +1,5 @@
-import { type InputLimit, InputLimitError, LineSplitter, rawText } from '../../base/index.ts';
+import { type InputLimit, InputLimitError, rawText } from '../../base/index.ts';
+import { LineSplitter } from '../../base/input/line-splitter.ts';
 import { invalidInput } from '../errors/errors.ts';
 
 /** Reads an input line by line. */

@@ -1,5 +1,6 @@
 import { hint } from '../../base/advice/message.ts';
-import { type InputLimit, InputLimitError, inputLimits, LineSplitter, utf8DecodeStrict } from '../../base/index.ts';
+import { type InputLimit, InputLimitError, inputLimits, utf8DecodeStrict } from '../../base/index.ts';
+import { LineSplitter } from '../../base/input/line-splitter.ts';
 import { OperationError } from '../../base/operation-error.ts';
 import { READABLE_INPUTS } from './format.ts';
 

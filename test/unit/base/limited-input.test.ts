@@ -1,6 +1,7 @@
 import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
-import { LineSplitter, peek, readLimited } from '../../../src/base/index.ts';
+import { peek, readLimited } from '../../../src/base/index.ts';
+import { LineSplitter } from '../../../src/base/input/line-splitter.ts';
 import { Spool } from '../../../src/base/files/spool.ts';
 import { TemporarySpace } from '../../../src/base/files/temporary-space.ts';
 import { LineReader } from '../../../src/cli/io/input.ts';
