@@ -38,7 +38,7 @@ const switches = Object.entries(globalFlags).filter(([, { typeName }]) => typeNa
 describe.each(Object.entries(SOURCES))('from a %s', (source, give) => {
   async function configOf(settings: Settings, replaces?: string) {
     const { words, env } = give(settings);
-    const options = { env: { ...env, ETCDCTL_API: '3', ETCDCTL_REPLACES: replaces } };
+    const options = { env: { ...env, ETCDCTL_API: '3', ...(replaces && { ETCDCTL_REPLACES: replaces }) } };
     const { code, err, configs } = await runCli([...words, 'get', 'a'], fakeClient({ kv: { range: {} } }), options);
     expect(code, err).toBe(0);
     return configs[0]!;

@@ -21,7 +21,7 @@ const THREE_STATES: Readonly<Record<string, string>> = {
 };
 
 /** What the command would run with, or undefined if the line is refused. Nothing is contacted. */
-async function optionsOf(tool: CommandNode, argv: readonly string[], key: string, usual: unknown) {
+async function optionsOf(tool: CommandNode, argv: readonly string[], key: string, usual: boolean) {
   const openClient = () => Promise.reject(new Error('unexpected connection'));
   const invocation = await parse({ ...runOn(fakeIo()), tool, argv, openClient });
   if (typeof invocation === 'number') return undefined;
@@ -44,7 +44,7 @@ const switches = await Promise.all(
         .filter(
           ([key, { typeName }]) => typeName === 'bool' && !(key in THREE_STATES || `${name} ${key}` in THREE_STATES),
         )
-        .map(([key, spec]) => ({ tool, name, lines, key, flag: `--${flagName(key)}`, usual: spec.default }));
+        .map(([key, spec]) => ({ tool, name, lines, key, flag: `--${flagName(key)}`, usual: spec.default === true }));
     }),
   ),
 );
@@ -76,7 +76,7 @@ it.each(cases)('`%s` with its default value does the same as no flag, or is refu
 
 // A command accepts --prefix by convention, even if its argument is always a prefix. --interactive ends up inside a
 // function, which cannot be compared.
-it.each(cases.filter(([, { key, usual }]) => usual === true && key !== 'prefix' && key !== 'interactive'))(
+it.each(cases.filter(([, { key, usual }]) => usual && key !== 'prefix' && key !== 'interactive'))(
   '`%s=false` is not ignored',
   async (_, each) => {
     const pairs = await compare(each, [`${each.flag}=false`]);

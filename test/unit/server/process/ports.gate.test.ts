@@ -1,9 +1,10 @@
 /** Which of the server's ports give a key to a caller without a certificate. */
-import http from 'node:http';
+import http, { type IncomingMessage } from 'node:http';
 import https from 'node:https';
 import { text } from 'node:stream/consumers';
 import { beforeAll, expect, it } from 'vitest';
 import { Deadline } from '../../../../src/base/index.ts';
+import { defaultSettings } from '../../../../src/cli/connection/settings.ts';
 import { openClient } from '../../../../src/client/index.ts';
 import { FLAGS } from '../../../../src/server/process/flags/table.ts';
 import { startServer } from '../../../../src/server/process/server.ts';
@@ -23,9 +24,11 @@ const SECRET = 'secret-value';
 const REFUSAL_MS = 2000;
 
 async function connect(url: string, hasCertificate: boolean, dialTimeoutMs: number) {
-  const pair = hasCertificate ? { certFile: at('good.crt'), keyFile: at('good.key') } : {};
-  const tls = url.startsWith('https') ? { tls: { caFile: at('ca.crt'), ...pair } } : {};
-  const client = await openClient({ endpoints: [url], dialTimeoutMs, ...tls });
+  const pair = hasCertificate ? { certFile: at('good.crt'), keyFile: at('good.key') } : { certFile: '', keyFile: '' };
+  const tls = url.startsWith('https')
+    ? { tls: { caFile: at('ca.crt'), serverName: '', skipVerify: false, ...pair } }
+    : {};
+  const client = await openClient({ ...defaultSettings.client, endpoints: [url], dialTimeoutMs, ...tls });
   atEnd(() => client.close());
   return client;
 }
@@ -39,14 +42,15 @@ async function readsByGrpc(url: string, hasCertificate = false, ms = REFUSAL_MS)
   }
 }
 
-function readsByGateway(url: string, hasCertificate = false): Promise<boolean> {
+async function readsByGateway(url: string, hasCertificate = false): Promise<boolean> {
   const options = { method: 'POST', agent: false, ca: pairOf('ca').cert, ...(hasCertificate && pairOf('good')) };
-  return new Promise((resolve) => {
+  const answer = await new Promise<IncomingMessage | undefined>((resolve) => {
     (url.startsWith('https') ? https : http)
-      .request(`${url}/v3/kv/range`, options, async (answer) => resolve((await text(answer)).includes(btoa(SECRET))))
-      .on('error', () => resolve(false))
+      .request(`${url}/v3/kv/range`, options, resolve)
+      .on('error', () => resolve(undefined))
       .end(JSON.stringify({ key: btoa('a') }));
   });
+  return answer !== undefined && (await text(answer)).includes(btoa(SECRET));
 }
 
 it.each([
