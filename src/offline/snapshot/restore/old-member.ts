@@ -2,15 +2,16 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import { isInside } from '../../../base/files/directories.ts';
 import { discardTree } from '../../../base/files/directories.ts';
-import { advice, type FileSystem, ifReadable, quote, shellQuote, systemCommand } from '../../../base/index.ts';
+import { advice, attempt, type FileSystem, ifReadable, quote, shellQuote, systemCommand } from '../../../base/index.ts';
 import { type Database, openDatabase } from '../../../storage/bbolt/index.ts';
-import { type DataDirPaths, dataDirPaths } from '../../../storage/schema/index.ts';
+import { type DataDirPaths, dataDirPaths, KEY_BUCKET } from '../../../storage/schema/index.ts';
 import { logExists } from '../../../storage/wal/index.ts';
 import { SnapshotError } from '../errors.ts';
 import { canWrite } from '../member-files/access.ts';
 import type { LockedDatabase } from '../member-files/locked-database.ts';
 import { isRestoreUnfinished } from '../member-files/placeholder.ts';
 import { isWithin } from '../member-files/transfer.ts';
+import { readDatabase } from '../read/position.ts';
 import { readMembers } from '../read/small-buckets.ts';
 import { storedPosition } from '../stored-position.ts';
 import { revisionBounds } from '../verify/revision-bounds.ts';
@@ -36,7 +37,7 @@ export function checkDirectories(files: FileSystem, dataDir: string, walDir: str
   checkLinks(files, dataDirPaths(dataDir, walDir));
   const hasMember = files.stat(inside.snapDir) !== undefined && !isRestoreUnfinished(files, inside.database);
   if (walDir === undefined) {
-    if (!hasMember || logExists(files, inside.walDir)) return [];
+    if (!hasMember || logExists(files, inside.walDir) || isLeftByFailedStart(files, inside)) return [];
     throw new SnapshotError(
       'argument',
       `the member in ${quote(dataDir)} has no write-ahead log there: if etcd runs with --wal-dir, its old log would undo the restore`,
@@ -58,6 +59,15 @@ export function checkDirectories(files: FileSystem, dataDir: string, walDir: str
   return hasMember
     ? [`the old member had no log in ${quote(walDir)}: etcd must be started with exactly this --wal-dir`]
     : [];
+}
+
+const isEmpty = (database: Database): boolean =>
+  readMembers(database).length === 0 && !database.bucket(KEY_BUCKET)?.cursor().first();
+
+/** On a wiped host, etcd creates an empty database before it finds that it cannot start. That is no member. */
+function isLeftByFailedStart(files: FileSystem, { snapDir, database }: DataDirPaths): boolean {
+  const hasOnlyDatabase = files.list(snapDir).every((name) => name === basename(database));
+  return hasOnlyDatabase && attempt(() => readDatabase(files, database, isEmpty)) === true;
 }
 
 /**
