@@ -25,7 +25,7 @@ export const ENSURE_OFF =
 
 /** Says how to choose a member by the output of `inspect`. Raft compares the terms before the indexes. */
 export const BEST_MEMBER =
-  'an intact member, for which inspect says "etcd will start". Among several, take the highest term, and then the highest last entry of the log';
+  'an intact member, for which inspect says "etcd will start" or "etcd may start". Among several, take the highest term, and then the highest last entry of the log';
 
 /** A leader logs a write before it asks the others, so the last entries of a surviving leader are often uncommitted. */
 export const HARMLESS_DOUBT =

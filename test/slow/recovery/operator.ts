@@ -139,7 +139,7 @@ export class Operator {
     for (const node of this.#reachable) {
       const report = await this.type(node, inspectOn(node), [0, 1]);
       const [, entry, term] = /entries \d+ to (\d+), .* term (\d+)/.exec(report) ?? [];
-      if (/: etcd will start/.test(report)) intact.push({ node, term: Number(term), entry: Number(entry) });
+      if (/: etcd (will|may) start/.test(report)) intact.push({ node, term: Number(term), entry: Number(entry) });
     }
     const [best] = intact.toSorted((a, b) => b.term - a.term || b.entry - a.entry);
     if (best === undefined) throw new Error('no member is intact');

@@ -65,7 +65,7 @@ function furthestText(path: string, members: readonly Inspection[]): string {
   return `${printable(path)}${isWorse ? ' (damaged)' : ''}`;
 }
 
-function verdictOf({ starts, release, laterRelease, needsRoot, neverJoined }: Inspection): string {
+function verdictOf({ starts, mayLackEntries, release, laterRelease, needsRoot, neverJoined }: Inspection): string {
   if (neverJoined) return `${STARTS[starts]} (this member has never joined a cluster)`;
   const checked =
     laterRelease !== undefined
@@ -73,7 +73,8 @@ function verdictOf({ starts, release, laterRelease, needsRoot, neverJoined }: In
       : release === undefined
         ? 'the files do not show which etcd release wrote them'
         : `checked for etcd ${release}`;
-  return `${STARTS[starts]} (${checked}${needsRoot && starts === 'yes' ? ', running as root' : ''})`;
+  const verdict = starts === 'yes' && mayLackEntries ? 'etcd may start' : STARTS[starts];
+  return `${verdict} (${checked}${needsRoot && starts === 'yes' ? ', running as root' : ''})`;
 }
 
 function inspectionLines(member: Inspection, text: AdviceText): string[] {

@@ -275,18 +275,21 @@ function checkPositions(subject: Subject, start: SnapshotMark): Finding[] {
     'notice',
     `${behind}: the database has the lost entries, and etcd appends as many new entries when it starts`,
   );
-  return [notice, ...checkMembers(subject, database)];
+  const mayLackEntries = otherVoters(subject, database).length > 0;
+  return [{ ...notice, mayLackEntries }, ...checkMembers(subject, database)];
+}
+
+const votersOf = ({ buckets }: Remains) => buckets.members.filter(({ isLearner }) => !isLearner);
+
+/** The lost entries may have changed the members, so another voter counts only if the log knows it too. */
+function otherVoters({ log, v2 }: Subject, database: Remains) {
+  const former = formerMembers(votersOf(database), v2).map(({ id }) => id);
+  return votersOf(database).filter(({ id }) => id !== log.owner?.memberId && !former.includes(id));
 }
 
 /** Whether the other voters have a quorum by themselves, so that they can have committed entries which this log lacks. */
-function canFollowOthers({ log, v2 }: Subject, { buckets, damaged }: Remains): boolean {
-  if (damaged.has('members')) return false;
-  // The lost entries may have changed the members, so another voter counts only if the log knows it too.
-  const voters = buckets.members.filter(({ isLearner }) => !isLearner);
-  const former = formerMembers(voters, v2).map(({ id }) => id);
-  const others = voters.filter(({ id }) => id !== log.owner?.memberId && !former.includes(id));
-  return others.length > voters.length / 2;
-}
+const canFollowOthers = (subject: Subject, database: Remains): boolean =>
+  !database.damaged.has('members') && otherVoters(subject, database).length > votersOf(database).length / 2;
 
 /**
  * A follower applies committed entries while it writes them to its log, so a crash can leave its database ahead. Its
@@ -297,6 +300,7 @@ function catchesUp({ work, paths }: Subject, behind: string): Finding {
   const salvage = salvageCommand({ source: paths.dataDir, walDir: separateLog(paths), output });
   return {
     ...finding('log', 'notice', `${behind}: the member gets the missing entries from its leader`),
+    mayLackEntries: true,
     fix: advice`if somebody has put this database here by hand, replace the member. After a crash, start etcd while the other members run. If it ends with "tocommit is out of range", let another member become the leader, and start it again. If the other members are lost for good, do not use --force-new-cluster, but restore the snapshot of: ${salvage}`,
   };
 }
@@ -310,7 +314,8 @@ export const isRemoved = ({ log, database, v2 }: Subject): boolean =>
 function checkMembers(subject: Subject, database: Remains): Finding[] {
   const { log, v2 } = subject;
   const id = formatId(log.owner?.memberId ?? 0n);
-  if (isRemoved(subject)) return [finding('database', 'fatal', `member ${id} was removed from its cluster`)];
+  if (isRemoved(subject))
+    return [{ ...finding('database', 'fatal', `member ${id} was removed from its cluster`), isRemoval: true }];
   const usesDatabase = minorOf(database) >= 6;
   const isMember = v2.members?.some((member) => member.id === log.owner?.memberId) === true;
   // The member appears in the database only after the first entries have been applied.

@@ -22,6 +22,8 @@ interface Target {
 export interface Inspection extends Target {
   /** Whether etcd starts on these files. `unsafe` means that it may fail, or start with wrong data. */
   readonly starts: 'yes' | 'no' | 'unsafe';
+  /** Whether a start also depends on the leader, which may refer to acknowledged entries that the log has lost. */
+  readonly mayLackEntries: boolean;
   /** The etcd release that `starts` applies to, such as `3.5`. Undefined if the files do not show their release. */
   readonly release: string | undefined;
   /** The release that wrote the files, if it is later than `release` and we do not know it. */
@@ -122,6 +124,7 @@ async function inspect(work: Workspace, target: Target, lockTimeoutMs: number): 
   return {
     ...target,
     starts,
+    mayLackEntries: findings.some(({ mayLackEntries }) => mayLackEntries),
     release: releaseOf(database),
     laterRelease: database?.laterRelease,
     nextRelease:

@@ -19,6 +19,10 @@ export interface Finding {
   readonly message: string;
   /** The next step, for a finding that needs neither a salvage nor a replacement of the member. */
   readonly fix?: Advice;
+  /** Whether the finding only says that the member was removed. */
+  readonly isRemoval?: true;
+  /** Whether the log may lack entries that the member has acknowledged. etcd then ends if its leader remembers them. */
+  readonly mayLackEntries?: boolean;
 }
 
 export interface Subject {

@@ -38,6 +38,7 @@ describeReleases(RELEASES, 'a database that is ahead of its log, on etcd', (rele
   it('inspect lets a follower start, and that follower then has the same keys as the other members', async () => {
     const { cluster, member, gateway, inspected } = await loseEntries(3);
     expect(inspected).toMatchObject({ code: 0, out: expect.stringContaining('the missing entries from its leader') });
+    expect(inspected.out).toContain(': etcd may start (');
     expect(inspected.out).not.toContain('member replace');
 
     // The follower had acknowledged these entries, so the advice for "tocommit is out of range" applies.
