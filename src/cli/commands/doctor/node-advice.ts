@@ -75,7 +75,7 @@ function controls(local: LocalMember, definition: MemberDefinition) {
     }
     return {
       // `--local` still finds the manifest in that folder, so a later run of doctor can go on.
-      stop: `stop etcd by moving ${file} to ${stopped}/`,
+      stop: joinAdvice(['run ', quoted(['mkdir', '-p', stopped]), `, and stop etcd by moving ${file} there`]),
       start: `let the kubelet start etcd (the kubelet must be running, and ${basename(file)} must be in its manifests folder)`,
       restart: `restart etcd by moving ${file} out of its folder, and moving it back once etcd has exited`,
     };

@@ -3,6 +3,7 @@ import { readFileSync, rmSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { ClientError } from '../../../../src/client/index.ts';
 import { runCli } from '../../../support/cli.ts';
+import { recordedLog } from '../../../support/etcd-logs/recorded.ts';
 import { NodeRoot } from '../../../support/host/node-root.ts';
 import { MANIFEST, node } from '../../../support/host/local-node.ts';
 
@@ -27,6 +28,17 @@ it.each([
   expect(screen).toContain(`its manifest ${MANIFEST} is missing`);
   expect(screen).toContain(fix);
   expect(screen).not.toContain('doctor --local');
+});
+
+it("doctor does not count on the kubelet while the manifest is moved away, although the pod's log has an error", async () => {
+  const root = await node('kubeadm');
+  root.put('/proc/1/cmdline', 'init\0');
+  root.put(`/var/log/pods/default_etcd-node1_${'a'.repeat(32)}/etcd/0.log`, recordedLog('3.3', 'disk-error'));
+  const fixes = () => screenOn(root, '--only-endpoints=https://127.0.0.1:1', '--only=log');
+  expect(await fixes()).not.toContain('manifest back');
+  root.put(STOPPED, readFileSync(root.at(MANIFEST), 'utf8'));
+  rmSync(root.at(MANIFEST));
+  expect(await fixes()).toContain('move its manifest back');
 });
 
 it('on a host without any trace of etcd, doctor says how its old member comes back', async () => {

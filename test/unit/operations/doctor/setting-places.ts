@@ -50,7 +50,7 @@ export const flagsIn = (words: string): string[] =>
 /** @param words a fix that names a setting, without its commands */
 export function faultsInPlace(words: string, place: Place): string[] {
   const [file = ''] = Object.keys(LAYOUTS[place]);
-  const whileMoved = /stop etcd by moving \S+ to \S+(.*?)(let the kubelet|manifest back)/.exec(words)?.[1];
+  const whileMoved = /stop etcd by moving \S+ there(.*?)(let the kubelet|manifest back)/.exec(words)?.[1];
   return [
     ...(words.includes(file) ? [] : [`${file} is not named`]),
     ...(['variable', 'key'].includes(place) && flagsIn(words).length > 0 ? [`a ${place} is written as a flag`] : []),

@@ -15,6 +15,7 @@ import { readRotatedEnd } from '../../logs/found-logs.ts';
 import type { Journal, JournalEntry } from '../../logs/journal.ts';
 import { etcdContainerOf } from '../../pods/container.ts';
 import { limitsOf, listenersOf } from '../../pods/pod-spec.ts';
+import { manifestFolders } from '../../pods/manifests.ts';
 import { type PodState, recordsOfPod } from '../../pods/supervisor-records.ts';
 
 const PODS = '/var/log/pods';
@@ -234,6 +235,7 @@ export async function readStaticPod(
   const definition = pod.manifest?.file ?? "etcd's manifest";
   const supervisor = recordsOfPod({
     definition,
+    isMovedAway: dirname(definition) === manifestFolders(root).stopped,
     ...limitsOf(pod.manifest?.pod ?? {}, definition),
     runs,
     sinceMs: Math.max(bootMs ?? 0, createdMs),
