@@ -49,6 +49,7 @@ export function detailsOf(entry: Entry): Details {
     peer: peerOf(entry),
     caller: callerOf(entry),
     address: /(?:(?:listen|dial) tcp[46]? |https?:\/\/)([\w.[\]:-]+:\d+)/.exec(entry.text)?.[1],
+    index: /tocommit\((\d+)\)/.exec(entry.text)?.[1],
     listener: /^rejected connection on (client|peer) /.exec(entry.text)?.[1],
     setting: flag === undefined ? find(entry, ['environment-variable'], /\b(ETCD_[A-Z\d_]+)/) : `--${flag}`,
     release: find(

@@ -212,6 +212,8 @@ export interface Details {
   readonly caller?: string;
   /** A host and port that etcd tried to listen at or to reach. */
   readonly address?: string;
+  /** The index that the leader has told the member to commit, although the member's log ends before it. */
+  readonly index?: string;
   /** `client` or `peer`: the kind of port at which a connection was rejected. Older releases do not say it. */
   readonly listener?: string;
   /** A flag with its dashes, or a variable. */

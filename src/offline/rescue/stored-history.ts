@@ -5,15 +5,18 @@ import type { KeyValue } from '../../protocol/wire/index.ts';
 import type { DataDirPaths } from '../../storage/schema/index.ts';
 import type { KeyState, StoredHistory } from '../snapshot/index.ts';
 import { MemorySpool } from './compact/plan.ts';
+import { isIntact } from './database/remains.ts';
 import { findProblems } from './inspect/findings.ts';
 import { readSubject } from './inspect/inspect.ts';
-import type { Subject } from './inspect/subject.ts';
+import type { Finding, Subject } from './inspect/subject.ts';
 import { hasNeverJoined } from './inspect/unfinished.ts';
 import { formerMembers } from './log/v2-store.ts';
+import { changesData } from './log/requests.ts';
 import { max } from './ranges.ts';
 import { Flag, type Records, type Row } from './records.ts';
 import { chooseState } from './salvage/choose.ts';
 import type { Candidate } from './salvage/cross-check.ts';
+import { type Job, replay } from './salvage/replay.ts';
 import { type RescueDependencies, Workspace } from './workspace.ts';
 
 const NEWEST_WRITES = 24;
@@ -32,10 +35,12 @@ export async function openStoredHistory(dependencies: RescueDependencies, paths:
     const { log, database, v2 } = subject;
     const applied = database?.origin === 'newest' ? database.buckets.index : 0n;
     const commit = max(log.commit, applied <= log.lastIndex ? applied : 0n);
-    const state = await replayCommitted(subject, commit);
+    const job = jobOf(subject, commit);
     // A start that has failed leaves an empty database.
     const isEmpty = log.lastIndex === 0n && log.damages.length === 0 && (!database || hasNeverJoined(subject));
     const problems = !isEmpty && log.exists ? await work.run(findProblems(subject)) : [];
+    const isSound = log.exists && problems.every((each) => each.severity === 'notice' || each.isRemoval);
+    const state = (isSound && (await replayAsEtcd(job, subject))) || (await replayCommitted(job, subject));
     const live = state ? work.records.live(state.history) : [];
     const [lastEntry] = state ? log.entries(state.index, state.index) : [];
     return {
@@ -47,10 +52,11 @@ export async function openStoredHistory(dependencies: RescueDependencies, paths:
         precision: 'lower-bound',
       },
       commit,
+      uncommitted: state && (await replayUncommitted(job, state)),
       keyCount: live.length,
       isWhole: isEmpty || (state !== undefined && isWhole(state, commit) && log.damages.length === 0),
       hasOtherData: v2.keys.length > 0 || (live.length === 0 && Boolean(state?.buckets.count('authUsers'))),
-      damage: problems.find(({ severity, fix }) => severity !== 'notice' && fix === undefined)?.message,
+      damage: problems.find(isDamage)?.message,
       ...readersOf(work.records, state, live),
       [Symbol.dispose]: () => work.close(),
     };
@@ -63,10 +69,16 @@ export async function openStoredHistory(dependencies: RescueDependencies, paths:
 const isWhole = ({ index, holes, doubts }: Candidate, commit: bigint): boolean =>
   index >= commit && holes.length === 0 && doubts.length === 0;
 
-/** Returns the state that a salvage would write, or undefined if the files have neither a database nor the whole log. */
-async function replayCommitted({ work, paths, log, database, v2 }: Subject, commit: bigint) {
-  const source = database && (database.keyTree || database.history.length > 0) ? database : undefined;
-  const job = {
+/** The files of a removed member are sound, and a finding with a fix of its own is the trace of an interruption. */
+const isDamage = ({ severity, fix, isRemoval }: Finding): boolean =>
+  severity !== 'notice' && fix === undefined && !isRemoval;
+
+const sourceOf = ({ database }: Subject) =>
+  database && (database.keyTree || database.history.length > 0) ? database : undefined;
+
+function jobOf(subject: Subject, commit: bigint): Job {
+  const [{ work, paths, log, v2 }, source] = [subject, sourceOf(subject)];
+  return {
     work,
     log,
     commit,
@@ -75,24 +87,49 @@ async function replayCommitted({ work, paths, log, database, v2 }: Subject, comm
     appliedRevision: source?.revision ?? 0n,
     formerMembers: formerMembers(source?.buckets.members ?? [], v2).map(({ id }) => id),
   };
-  return work.run(chooseState(job, source, undefined)).catch((error: unknown) => {
+}
+
+/** `findProblems` has compared a sound database with the log, so only the entries after its index have to be replayed. */
+async function replayAsEtcd(job: Job, { work, log, database }: Subject): Promise<Candidate | undefined> {
+  if (database?.origin !== 'newest' || !isIntact(database) || database.buckets.index > log.lastIndex) return undefined;
+  const { history, revision, buckets } = database;
+  const replayed = await work.run(
+    replay({ ...job, isRestart: true }, { history, revision, index: buckets.index, buckets }),
+  );
+  const state = { ...replayed, database, holes: [] };
+  return isWhole(state, job.commit) ? state : undefined;
+}
+
+/** Returns the state that a salvage would write, or undefined if the files have neither a database nor the whole log. */
+function replayCommitted(job: Job, subject: Subject): Promise<Candidate | undefined> {
+  return job.work.run(chooseState(job, sourceOf(subject), undefined)).catch((error: unknown) => {
     if (error instanceof OperationError) return undefined;
     throw error;
   });
 }
 
+async function replayUncommitted(job: Job, state: Candidate): Promise<StoredHistory['uncommitted']> {
+  const { work, log, options } = job;
+  if (!log.entries(state.index + 1n).some(changesData)) return undefined;
+  const { history, revision } = await work.run(replay({ ...job, options: { ...options, allEntries: true } }, state));
+  const rows = work.records.latest(history.slice(state.history.length)).slice(-NEWEST_WRITES);
+  return rows.length === 0 ? undefined : { revision, sample: rows.map((row) => stateOf(work.records, row)) };
+}
+
+function pairOf(records: Records, row: Row): KeyValue {
+  const pair = records.read(row).keyValue();
+  return { ...pair, key: records.key(row), value: Buffer.from(pair.value) };
+}
+
+const stateOf = (records: Records, row: Row): KeyState => ({
+  key: records.key(row),
+  pair: records.is(row, Flag.TOMBSTONE) ? undefined : pairOf(records, row),
+});
+
 function readersOf(records: Records, state: Candidate | undefined, live: readonly Row[]) {
   // A damaged range may hide the last write of any earlier key.
   const lastDamaged = state?.holes.at(-1)?.to ?? 0n;
   const history = state?.history.slice(records.countUpTo(state.history, lastDamaged)) ?? [];
-  const pairOf = (row: Row): KeyValue => {
-    const pair = records.read(row).keyValue();
-    return { ...pair, key: records.key(row), value: Buffer.from(pair.value) };
-  };
-  const stateOf = (row: Row): KeyState => ({
-    key: records.key(row),
-    pair: records.is(row, Flag.TOMBSTONE) ? undefined : pairOf(row),
-  });
   let rowsByKey: Map<number, Row> | undefined;
   return {
     sampleAt(revision: bigint): KeyState[] {
@@ -102,12 +139,12 @@ function readersOf(records: Records, state: Candidate | undefined, live: readonl
       const permanent = rows.filter((row) => !records.is(row, Flag.TOMBSTONE | Flag.LEASED));
       const step = Math.ceil(permanent.length / PERMANENT_KEYS);
       const spread = permanent.filter((_, at) => at % step === 0);
-      return [...new Set([...spread, ...rows.slice(-NEWEST_WRITES)])].map(stateOf);
+      return [...new Set([...spread, ...rows.slice(-NEWEST_WRITES)])].map((row) => stateOf(records, row));
     },
     createRevisionOf(key: Uint8Array): bigint | undefined {
       rowsByKey ??= new Map(live.map((row) => [records.keyId(row), row]));
       const row = rowsByKey.get(records.idOf(key));
-      return row === undefined ? undefined : attempt(() => pairOf(row).create_revision);
+      return row === undefined ? undefined : attempt(() => pairOf(records, row).create_revision);
     },
   };
 }

@@ -2,6 +2,7 @@
 import type { LogEvent, RuleName } from '../../host/etcd-log/index.ts';
 import type { FindingCode } from './codes.ts';
 import type { Evidence, Facts } from './evidence/facts.ts';
+import type { Risk } from './evidence/risk.ts';
 import type { Subject } from './evidence/subject.ts';
 import { flatMapAsync } from './lists.ts';
 import type { Brief, CheckName, Level, Values } from './report.ts';
@@ -31,6 +32,8 @@ export interface Detection {
   readonly isAdvice?: boolean | undefined;
   /** Whether the fix says to leave etcd stopped. The other findings about this host would start it, and are left out. */
   readonly retiresHost?: true | undefined;
+  /** Set if the fix was made for this risk to the member's data, so that the data guard does not weigh it again. */
+  readonly risk?: Risk['kind'] | undefined;
   /** The detection is left out if another check reports a failure with one of these codes in the same subject. */
   readonly coveredBy?: readonly FindingCode[] | undefined;
 }

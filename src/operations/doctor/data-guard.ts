@@ -4,51 +4,54 @@
  */
 import { etcdctl, printable } from '../../base/index.ts';
 import { isSetAside } from '../../host/machine/facts/index.ts';
-import { choiceOnNode } from './advice/give-up.ts';
+import { decideStart } from '../history/index.ts';
+import { undecidedOnNode } from './advice/give-up.ts';
 import { storesText, switchToStore, useStore } from './advice/other-data.ts';
 import type { Facts } from './evidence/facts.ts';
-import { localHistory } from './evidence/node/history.ts';
 import { diskFaults, otherData } from './evidence/node/other-data.ts';
 import { localSituation } from './evidence/node/situation.ts';
 import { riskOfFiles } from './evidence/risk.ts';
-import { inline, orRecover, phrase, stepsOf } from './fix.ts';
+import { type Fix, inline, orRecover, phrase, type Step, stepsOf } from './fix.ts';
 import type { Found } from './ranking.ts';
 
 /** These fixes ask the evidence themselves, because an edit before their first step would lose the running store. */
 const EXEMPT_CODES: readonly Found['code'][] = ['data-outside-volumes', 'data-lost', 'data-left-behind'];
 
-/** An old member that joins a cluster which was founded anew can erase that cluster's writes. */
-async function withheldStart(facts: Facts) {
+async function guardedStart(facts: Facts, fix: Fix): Promise<Fix> {
   const situation = await localSituation(facts);
-  if (situation === undefined) return undefined;
+  if (situation === undefined) return fix;
   // A member that runs and has not joined can still win an election. Other running members may only refuse this client.
   const { isRunning, node } = situation;
   const mayJoin = !isRunning || (node.clientUrl !== undefined && (await facts.peer(node.clientUrl)).kind === 'hangs');
-  if (!mayJoin || (await localHistory(facts)).answer !== 'lacks') return undefined;
-  const risk = await riskOfFiles(facts, situation);
-  return risk.kind === 'choice' ? choiceOnNode(situation, risk) : undefined;
+  const risk = mayJoin ? await riskOfFiles(facts, situation, decideStart) : undefined;
+  return risk && 'sides' in risk ? undecidedOnNode(situation, risk, () => fix) : fix;
 }
 
+const has = (fix: Fix, ...kinds: Step['kind'][]): boolean => stepsOf(fix).some(({ kind }) => kinds.includes(kind));
+
+/** The kubelet restarts etcd after each edit, and a supervisor starts etcd by itself once a failure is cured. */
+const starts = (fix: Fix): boolean => has(fix, 'start', 'restart', 'edit');
+
 export async function withOtherData(facts: Facts, found: Found): Promise<Found> {
-  const { fix, code, level, isLocal, subject } = found;
+  const { fix, code, level, isLocal, subject, risk } = found;
   if (fix === undefined || code === 'data-disk-missing' || (subject !== undefined && !isLocal)) return found;
   if (found.retiresHost) return found;
-  const has = (...kinds: string[]): boolean => stepsOf(fix).some(({ kind }) => kinds.includes(kind));
-  // The kubelet restarts etcd after each edit, and a supervisor starts etcd by itself once a failure is cured.
-  const [starts, restores] = [has('start', 'restart', 'edit'), has('restore')];
-  if (!starts && !restores && !(isLocal && level === 'fail')) return found;
+  if (!starts(fix) && !has(fix, 'restore') && !(isLocal && level === 'fail')) return found;
   if ((await diskFaults(facts)).length > 0)
     return { ...found, fix: phrase`first put etcd's disk in place, as the check node says. If this remains, ${fix}` };
-  if (has('rows')) return found;
-  const choice = isLocal ? await withheldStart(facts) : undefined;
-  if (choice !== undefined) return { ...found, fix: choice };
-  const [data] = EXEMPT_CODES.includes(code) ? [] : await otherData(facts);
+  if (risk === 'choice') return found;
+  const named = EXEMPT_CODES.includes(code) ? fix : await namingOtherData(facts, fix);
+  return { ...found, fix: isLocal && risk === undefined ? await guardedStart(facts, named) : named };
+}
+
+async function namingOtherData(facts: Facts, fix: Fix): Promise<Fix> {
+  const [data] = await otherData(facts);
   const [kept, ...more] = data?.stores.filter((store) => !isSetAside(store)) ?? [];
-  if (restores && data && kept) {
+  if (has(fix, 'restore') && data && kept) {
     const use = phrase`If you want the data in ${printable(kept.path)}, ${switchToStore(data, kept)}`;
-    return { ...found, fix: phrase`${storesText([kept, ...more])} too. ${use}. Otherwise ${fix}` };
+    return phrase`${storesText([kept, ...more])} too. ${use}. Otherwise ${fix}`;
   }
-  if (!data?.startsEmpty || (data.isRunning && !starts) || data.node.unmountedData !== undefined) return found;
+  if (!data?.startsEmpty || (data.isRunning && !starts(fix)) || data.node.unmountedData !== undefined) return fix;
   const { stores, node, isRunning } = data;
   const which = stores.length > 1 ? `choose a folder. For ${printable(stores[0].path)}, ` : '';
   const stop = isRunning && (node.isGenerated || !stores[0].dataDir) ? phrase`${node.advice.stop}, and ` : '';
@@ -61,5 +64,5 @@ export async function withOtherData(facts: Facts, found: Found): Promise<Found> 
     : 'If there is no newer data, and you do not want an empty cluster';
   const lead = phrase`${storesText(stores)}, but etcd would start without that data.${doubt} ${condition}, first`;
   const steps = phrase`${lead} ${which}${stop}${useStore(data, stores[0])}; then ${fix}`;
-  return { ...found, fix: stores[0].walDir === 'LOG-FOLDER' ? orRecover(steps) : steps };
+  return stores[0].isLogLost ? orRecover(steps) : steps;
 }

@@ -12,7 +12,7 @@ import {
   RangeRequest_SortOrder,
   RangeRequest_SortTarget,
 } from '../../protocol/wire/index.ts';
-import { connectTo, type MemberStatus, readStatus, requestFailure } from '../cluster/index.ts';
+import { connectTo, isDenied, type MemberStatus, readStatus, requestFailure } from '../cluster/index.ts';
 import type { ClusterAccess } from '../cluster-access.ts';
 
 export interface Containment {
@@ -25,10 +25,11 @@ export interface Containment {
   /** Set if one side is known to have all writes of the other side, and more. */
   readonly ahead?: 'member' | 'cluster' | undefined;
   /**
-   * Whether permanent keys of the member are gone, and a compaction hides whether they were deleted or never arrived.
-   * With `lacks`, all sampled keys are gone, and nothing else contradicts the member's history.
+   * What the cluster does not show, although that proves no other history:
+   * - `some-keys`, `all-keys`: sampled permanent keys are gone, and a compaction hides whether they were deleted or never arrived
+   * - `last-entries`: the member's writes above its commit index, which may or may not have been acknowledged
    */
-  readonly hasKeysGone?: boolean | undefined;
+  readonly missing?: 'some-keys' | 'all-keys' | 'last-entries' | undefined;
   /** The member of the cluster that was read. */
   readonly endpoint: string;
   readonly status: MemberStatus;
@@ -43,6 +44,7 @@ const LISTED_KEYS = 24n;
 const SLASH = 0x2f;
 const NEWEST_FIRST = { sort_target: RangeRequest_SortTarget.CREATE, sort_order: RangeRequest_SortOrder.DESCEND };
 
+type Position = NonNullable<StoredHistory['position']>;
 type Read = (request: Partial<RangeRequest> & { key: Uint8Array }) => Promise<readonly KeyValue[]>;
 
 /**
@@ -55,14 +57,55 @@ export async function measureContainment(
   endpoints: readonly string[],
   history: StoredHistory,
 ): Promise<Containment> {
-  const { client, revision, ...source } = await furthestOf(access, endpoints);
-  const { position, commit, isWhole, hasOtherData } = history;
-  const { raftIndex: index, raftTerm: term, dbSize } = source.status;
-  if (position === undefined) return { ...source, answer: index < commit ? 'lacks' : 'not-contradicted' };
-  const read: Read = async (request) => (await client.kv.range(request, access.freshBounds())).kvs;
+  try {
+    return await compare(access, endpoints, history);
+  } catch (error) {
+    const refutation = isRefused(error) ? await refuteByStatus(access, endpoints, history) : undefined;
+    if (refutation === undefined) throw error;
+    return refutation;
+  }
+}
+
+const isRefused = (error: unknown): boolean => error instanceof ClientError && isDenied(error);
+
+/** Without a login, etcd 3.3 still tells its counters. Only the leader's status is used, because a follower may lag. */
+async function refuteByStatus(
+  access: ClusterAccess,
+  endpoints: readonly string[],
+  { position, commit }: StoredHistory,
+): Promise<Containment | undefined> {
+  const sources = await answersOf(endpoints, async (endpoint) => ({
+    endpoint,
+    status: await readStatus(await connectTo(access, endpoint), access.freshBounds()),
+  })).catch(() => []);
+  const leader = sources.find(({ status }) => status.header?.member_id === status.leader);
+  if (leader === undefined) return undefined;
+  // While etcd applies an entry, it raises its revision before its index.
+  const status = { ...leader.status, raftIndex: leader.status.raftIndex + 1n };
+  const mayFollow = position
+    ? canFollow(position, commit, status.header?.revision ?? 0n, status)
+    : status.raftIndex >= commit;
+  return mayFollow ? undefined : { ...leader, answer: 'lacks' };
+}
+
+function canFollow(position: Position, commit: bigint, revision: bigint, status: MemberStatus): boolean {
+  const { raftIndex: index, raftTerm: term } = status;
   // A compaction that the cluster lacks has removed no key, and etcd does not tell its compacted revision.
   const counters = { revision, index, term, compacted: position.compacted, precision: 'exact' } as const;
-  const doCountersFit = index >= commit && canCountersFollow(position, counters);
+  return index >= commit && canCountersFollow(position, counters);
+}
+
+async function compare(
+  access: ClusterAccess,
+  endpoints: readonly string[],
+  history: StoredHistory,
+): Promise<Containment> {
+  const { client, revision, ...source } = await furthestOf(access, endpoints);
+  const { position, commit, isWhole, hasOtherData } = history;
+  const { raftIndex: index, dbSize } = source.status;
+  if (position === undefined) return { ...source, answer: index < commit ? 'lacks' : 'not-contradicted' };
+  const read: Read = async (request) => (await client.kv.range(request, access.freshBounds())).kvs;
+  const doCountersFit = canFollow(position, commit, revision, source.status);
   const sharedRevision = revision < position.revision ? revision : position.revision;
   const writes = await compareWrites(read, history, sharedRevision, dbSize).catch((error: unknown) => {
     // If the counters already prove the answer, a failed read of keys must not hide it.
@@ -70,9 +113,9 @@ export async function measureContainment(
     return 'hidden' as const;
   });
   if (writes !== 'differ' && doCountersFit) {
-    if (writes === 'all-gone') return { ...source, answer: 'lacks', hasKeysGone: true };
     const answer = writes === 'shared' && isWhole && !hasOtherData ? 'contains' : 'not-contradicted';
-    return { ...source, answer, hasKeysGone: writes === 'gone' };
+    if (writes === 'some-keys' || writes === 'all-keys') return { ...source, answer, missing: writes };
+    return { ...source, answer, missing: (await hasLastEntries(read, history, revision)) ? undefined : 'last-entries' };
   }
   const isKnown = writes === 'shared' && revision !== position.revision;
   const ahead = revision < position.revision ? 'member' : isWhole && !hasOtherData ? 'cluster' : undefined;
@@ -106,7 +149,7 @@ async function answersOf<Item, Answer>(
 ): Promise<Answer[]> {
   const results = await Promise.all(items.map((item) => ask(item).catch(requestFailure)));
   const answers = results.filter((result): result is Awaited<Answer> => !(result instanceof ClientError));
-  if (answers.length === 0) throw results[0];
+  if (answers.length === 0) throw results.find(isRefused) ?? results[0];
   return answers;
 }
 
@@ -116,7 +159,7 @@ async function compareWrites(
   history: StoredHistory,
   revision: bigint,
   dbSize: bigint,
-): Promise<'shared' | 'differ' | 'hidden' | 'gone' | 'all-gone'> {
+): Promise<'shared' | 'differ' | 'hidden' | 'some-keys' | 'all-keys'> {
   const sample = history.sampleAt(revision);
   if (sample.length === 0) return revision === 1n ? 'shared' : 'hidden';
   try {
@@ -128,15 +171,28 @@ async function compareWrites(
   if (present.some((each) => isContradicted(each, revision))) return 'differ';
   const isLatest = history.isWhole && revision === history.position?.revision;
   const isAllGone = hasLostAllKeys(present);
-  // That all keys are gone withholds a start, so a failure of this further read must not hide it.
+  // That all keys are gone raises a doubt, so a failure of this further read must not hide it.
   const orNone = (error: unknown): KeyValue[] => {
     if (isAllGone && error instanceof ClientError) return [];
     throw error;
   };
   const older = isLatest ? await keysCreatedUntil(read, sample, revision, dbSize).catch(orNone) : [];
   if (older.some((pair) => history.createRevisionOf(pair.key) !== pair.create_revision)) return 'differ';
-  if (isAllGone) return 'all-gone';
-  return present.some(({ pair, theirs }) => pair?.lease === 0n && theirs === undefined) ? 'gone' : 'hidden';
+  if (isAllGone) return 'all-keys';
+  return present.some(isGone) ? 'some-keys' : 'hidden';
+}
+
+/** Whether the cluster is seen to have the member's writes above its commit index. */
+async function hasLastEntries(read: Read, { uncommitted }: StoredHistory, present: bigint): Promise<boolean> {
+  if (uncommitted === undefined) return true;
+  const { revision, sample } = uncommitted;
+  if (present < revision) return false;
+  try {
+    return (await readSample(read, sample, revision)).every(isEqual);
+  } catch (error) {
+    if (!isCompacted(error)) throw error;
+  }
+  return !(await readSample(read, sample, 0n)).some((each) => isGone(each) || isContradicted(each, revision));
 }
 
 interface Compared extends KeyState {
@@ -158,10 +214,10 @@ async function readSample(read: Read, sample: readonly KeyState[], revision: big
 
 function isEqual({ pair, theirs }: Compared): boolean {
   if (pair === undefined || theirs === undefined) return pair === theirs;
-  const fields = ['create_revision', 'mod_revision', 'version', 'lease'] as const;
-  return (
-    fields.every((field) => pair[field] === theirs[field]) && (isLarge(pair) || equalBytes(pair.value, theirs.value))
-  );
+  const fields = ['create_revision', 'mod_revision', 'version'] as const;
+  if (fields.some((field) => pair[field] !== theirs[field])) return false;
+  // From etcd 3.7 on, a read with `keys_only` lacks the lease as well as the value.
+  return isLarge(pair) || (pair.lease === theirs.lease && equalBytes(pair.value, theirs.value));
 }
 
 /** A key may have been changed, deleted or created again after the revision, but its past up to there is fixed. */
@@ -172,12 +228,14 @@ function isContradicted(compared: Compared, revision: bigint): boolean {
   return pair?.create_revision !== theirs.create_revision || theirs.version <= pair.version;
 }
 
+const survives = ({ pair, theirs }: Compared): boolean =>
+  theirs !== undefined && pair?.create_revision === theirs.create_revision;
+
+/** A key with a lease is expected to go. A key that was created again shows nothing of its past. */
+const isGone = (compared: Compared): boolean => compared.pair?.lease === 0n && !survives(compared);
+
 /** After a compaction, a cluster that was founded anew looks like a cluster in which all keys were deleted. */
-function hasLostAllKeys(compared: readonly Compared[]): boolean {
-  const survives = ({ pair, theirs }: Compared): boolean =>
-    theirs !== undefined && pair?.create_revision === theirs.create_revision;
-  return compared.some(({ pair }) => pair?.lease === 0n) && !compared.some(survives);
-}
+const hasLostAllKeys = (compared: readonly Compared[]): boolean => compared.some(isGone) && !compared.some(survives);
 
 /**
  * Returns keys of the cluster that the member must have too, if it has the same history. In a large database, they come

@@ -66,7 +66,7 @@ function withLog(next: MemberDefinition, memberDir: string, walFlag: string | un
   const log = [walFlag && attempt(() => next.pathOf(walFlag)), inner].find((folder) => folder && hasLog(folder));
   const paths = { ...dataDirPaths(dirname(memberDir), log), memberDir, snapDir, database: join(snapDir, 'db') };
   const memberId = attempt(() => readStoredIdentity(nodeFiles, paths))?.memberId;
-  return { paths, memberId, walDir: log === inner ? undefined : log ? walFlag : 'LOG-FOLDER' };
+  return { paths, memberId, walDir: log && log !== inner ? walFlag : undefined, isLogLost: !log };
 }
 
 /** Whether a folder has keys, and belongs to no other member. Rejects if its database cannot be read. */

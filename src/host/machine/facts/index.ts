@@ -27,3 +27,4 @@ export {
 } from './settings.ts';
 export { RELOAD_REMARK, runSystemctl, unitStartProblem } from './systemd-steps.ts';
 export { resolvedUrl, withAliases } from './peer-urls.ts';
+export { wayToStore } from './way-to-store.ts';

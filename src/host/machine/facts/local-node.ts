@@ -148,8 +148,9 @@ export interface OtherStore {
   /** The size of the database, and when it was last written. */
   readonly bytes: number;
   readonly changedAt: Date;
-  /** The `--wal-dir` that leads to its log, or `LOG-FOLDER` if that is unknown. Undefined if `memberDir` has the log. */
+  /** The `--wal-dir` that leads to its log. Undefined if `memberDir` has the log, or if the log was not found. */
   readonly walDir?: string | undefined;
+  readonly isLogLost?: boolean;
   readonly memberId?: bigint | undefined;
   /** Whether etcd last ran on it, and has since returned to a store that was put in place earlier. */
   readonly isNewer?: boolean;

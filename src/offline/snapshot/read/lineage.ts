@@ -133,6 +133,8 @@ export interface StoredHistory extends Disposable {
   readonly position: DatabasePosition | undefined;
   /** The highest index that the log shows to be committed. A killed leader's later entries may never have been. */
   readonly commit: bigint;
+  /** The writes above the commit index, and the revision after them. etcd logs that index only with the next entry. */
+  readonly uncommitted?: { readonly revision: bigint; readonly sample: readonly KeyState[] } | undefined;
   readonly keyCount: number;
   /** Whether `position` has all committed writes that the files hold, and no damage makes any of them doubtful. */
   readonly isWhole: boolean;

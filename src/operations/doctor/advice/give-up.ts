@@ -8,8 +8,8 @@ import type { Detection } from '../cause.ts';
 import type { Facts } from '../evidence/facts.ts';
 import { movedMembers } from '../evidence/node/moved.ts';
 import { endpointsOf, isOtherAlone, type Situation } from '../evidence/node/situation.ts';
-import { type LocalProof, type Proof, type Risk, riskOf } from '../evidence/risk.ts';
-import { bare, type Fix, phrase } from '../fix.ts';
+import { type LocalProof, type Proof, riskOf, type Undecided } from '../evidence/risk.ts';
+import { bare, fallback, type Fix, phrase, variant, withCondition } from '../fix.ts';
 import { onItsHost } from './reach.ts';
 import { saveAndChoose } from './two-clusters.ts';
 
@@ -18,6 +18,7 @@ const ISSUED = Symbol('issued by giveUp');
 /** The builders of the steps that take a member's data or entry demand this value, which only `giveUp` can make. */
 export interface Clearance {
   readonly [ISSUED]: true;
+  readonly hasDoubt: boolean;
 }
 
 interface Plan {
@@ -27,7 +28,7 @@ interface Plan {
   readonly lead?: Fix;
 }
 
-type Verdict = Pick<Detection, 'text' | 'retiresHost'> & { readonly fix: Fix };
+type Verdict = Pick<Detection, 'text' | 'retiresHost' | 'risk'> & { readonly fix: Fix };
 
 /** A host that was set up from a copy of a member's data or settings looks the same, except for its name. */
 export function movedAway({ entry, url, settings }: Situation & { entry: Member; url: string }): Verdict {
@@ -46,13 +47,21 @@ function possibleSuccessor({ other, entry, node, isRunning }: LocalProof): Fix |
   return phrase`the member list has ${memberName(listed)} at ${printable(listed.peerURLs.join(','))}. If that is the successor of this host, leave etcd stopped here. Otherwise this shows whether that member works, and how to remove it: ${bare(etcdctl`doctor ${{ endpoints: endpointsOf(other) }}`)}`;
 }
 
-/** The fix for a node whose member may have writes that the other members lack. It starts nothing. */
-export function choiceOnNode(situation: Situation, { sides, reason }: Risk & { readonly kind: 'choice' }): Fix {
-  if (situation.own !== undefined) return saveAndChoose(sides, situation.now, isOtherAlone(situation));
-  const why = reason
-    ? `doctor could not compare its data with the cluster's (${reason})`
+const IF_ORDINARY =
+  'if the other members have kept their own data since this member stopped, and nobody has restored, reverted or forced them, ';
+
+/** The fix for a node whose member may have writes that the other members lack. Only a doubt keeps the usual steps. */
+export function undecidedOnNode(situation: Situation, risk: Undecided, steps: () => Fix): Fix {
+  if (situation.own !== undefined) return saveAndChoose(risk.sides, situation.now, isOtherAlone(situation));
+  const why = risk.reason
+    ? `doctor could not compare its data with the cluster's (${risk.reason})`
     : 'The cluster that serves has another history';
-  return phrase`${situation.node.advice.stop}, and keep it stopped. ${why}, so ${saveAndChoose(sides, situation.now)}`;
+  const choice = phrase`${situation.node.advice.stop}, and keep it stopped. ${why}, so ${saveAndChoose(risk.sides, situation.now)}`;
+  if (risk.kind === 'choice') return choice;
+  const otherwise = variant(choice, 'screen', 'keep etcd stopped, and save both sides as --verbose shows');
+  const cases = phrase`${withCondition(IF_ORDINARY, steps())}. Otherwise, or if you do not know, ${otherwise}`;
+  if (!risk.needsLogin) return cases;
+  return phrase`first run doctor again with --user, as a user who may read all keys, so that it can compare this member's data with the cluster's${fallback(phrase`. Without a login: ${cases}`)}`;
 }
 
 /**
@@ -60,7 +69,8 @@ export function choiceOnNode(situation: Situation, { sides, reason }: Risk & { r
  * 1. If the member answers on another host, nothing touches its entry. Only the node's own files can be outdated in that
  *    way, because the other proofs come from the member's present URLs.
  * 2. If the data that stays contains the data that is given up, or nothing contradicts that, the steps are printed.
- * 3. Otherwise the operator gets the facts about both sides, and chooses.
+ * 3. If only the operator can tell, the steps stand under that condition.
+ * 4. Otherwise the operator gets the facts about both sides, and chooses.
  */
 export async function giveUp(facts: Facts, proof: Proof, { text, lead, steps }: Plan): Promise<Verdict> {
   if ('node' in proof) {
@@ -70,12 +80,12 @@ export async function giveUp(facts: Facts, proof: Proof, { text, lead, steps }: 
     if (successor !== undefined) return { text, fix: successor, retiresHost: true };
   }
   const risk = await riskOf(facts, proof);
+  const cleared = (): Fix => steps({ [ISSUED]: true, hasDoubt: risk.kind === 'doubt' });
   if (risk.kind === 'unread') return { text, fix: phrase`${lead}${onItsHost()}` };
-  if (risk.kind === 'choice')
-    return {
-      text,
-      fix: phrase`${lead}${'node' in proof ? choiceOnNode(proof, risk) : saveAndChoose(risk.sides, facts.now)}`,
-    };
-  const doubt = risk.kind === 'none' ? '' : '. Its last writes could not be compared, so keep its files';
-  return { text: text + doubt, fix: phrase`${lead}${steps({ [ISSUED]: true })}` };
+  if ('sides' in risk) {
+    const fix = 'node' in proof ? undecidedOnNode(proof, risk, cleared) : saveAndChoose(risk.sides, facts.now);
+    return { text, fix: phrase`${lead}${fix}`, risk: risk.kind };
+  }
+  const remark = risk.kind === 'none' ? '' : '. Its last writes could not be compared, so keep its files';
+  return { text: text + remark, fix: phrase`${lead}${cleared()}` };
 }

@@ -4,7 +4,7 @@ import { chain } from '../../../base/advice/printed-chain.ts';
 import { timeInName } from '../../../base/files/time-in-name.ts';
 import { etcdctl, etcdctlAt, formatSize, printable, shell, systemCommand } from '../../../base/index.ts';
 import { plural } from '../../../base/text/plural.ts';
-import { givenValueOf, type LocalNode, type OtherStore, valueOf } from '../../../host/machine/facts/index.ts';
+import { type LocalNode, type OtherStore, valueOf, wayToStore } from '../../../host/machine/facts/index.ts';
 import { supports } from '../../../protocol/wire/releases.ts';
 import type { Facts } from '../evidence/facts.ts';
 import { servesApiServer } from '../evidence/node/other-data.ts';
@@ -42,31 +42,28 @@ export function saveFirst(situation: Situation, facts: Facts): Fix {
 export const RESTART_KUBERNETES =
   'restart kube-apiserver, kube-controller-manager and kube-scheduler on every control plane node, and then the kubelets';
 
-/** The steps that give a stopped member another store, which is a database with its log. The present store is kept. */
-export function useStore({ node, now }: Situation, store: OtherStore): Fix {
-  const { dataDir, memberDir, changedAt, accessCommand } = store;
-  const { settings, advice, isGenerated, user = 'root' } = node;
-  const target = (node.nextData ?? node.data)?.path ?? 'DATA-DIR';
+/** After mkdir, the moves work whether or not etcd has created a store. */
+function moveStep({ node: { user = 'root' }, now }: Situation, { memberDir }: OtherStore, target: string): Fix {
   const own = join(target, 'member');
-  const present = givenValueOf(settings, 'wal-dir');
-  // etcd may have started the log of a new store where the old log was.
-  const isTaken = present && store.walDir === present && Number(node.data?.createdAt?.()) > changedAt.getTime();
-  const walDir = isTaken ? 'LOG-FOLDER' : store.walDir;
-  const lost =
-    walDir === 'LOG-FOLDER' ? ", with that database's log (if it is lost, restore the database instead)" : '';
-  const edit = withPlaceholder('LOG-FOLDER', advice.change({ 'wal-dir': walDir }));
-  const withLog = walDir === present ? undefined : phrase`${edit}${lost}`;
-  const access = accessCommand && phrase`run ${command(accessCommand)}`;
-  if (own === memberDir) return inTurn(access, withLog);
-  if (dataDir !== undefined && !isGenerated)
-    return ['pod', 'container'].includes(settings.kind)
-      ? inTurn(access, mountStep(node, dataDir, valueOf(settings, 'data-dir') ?? 'its data directory'), withLog)
-      : inTurn(access, advice.change({ 'data-dir': dataDir }), withLog);
-  // After mkdir, the moves work whether or not etcd has created a store.
   const moves = [systemCommand('mv', own, `${own}.old-${timeInName(now)}`), systemCommand('mv', memberDir, own)];
   const owner = ['root', '0'].includes(user) ? [] : [systemCommand('chown', '-R', user, target)];
-  const move = command(chain(systemCommand('mkdir', '-p', own), ...moves, ...owner), 'data');
-  return inTurn(phrase`move that data into place with ${move}`, withLog);
+  return phrase`move that data into place with ${command(chain(systemCommand('mkdir', '-p', own), ...moves, ...owner), 'data')}`;
+}
+
+/** The steps that give a stopped member another store, which is a database with its log. The present store is kept. */
+export function useStore(situation: Situation, store: OtherStore): Fix {
+  const [{ node }, { dataDir = '', walDir, accessCommand }] = [situation, store];
+  const { way, log, target } = wayToStore(node, store);
+  const logStep = {
+    same: undefined,
+    elsewhere: node.advice.change({ 'wal-dir': walDir }),
+    lost: phrase`${withPlaceholder('LOG-FOLDER', node.advice.change({ 'wal-dir': 'LOG-FOLDER' }))}, with that database's log (if it is lost, restore the database instead)`,
+  }[log];
+  if (way === 'move') return inTurn(moveStep(situation, store, target), logStep);
+  const mount =
+    way === 'mount' ? mountStep(node, dataDir, valueOf(node.settings, 'data-dir') ?? 'its data directory') : '';
+  const setting = way === 'setting' ? node.advice.change({ 'data-dir': dataDir }) : '';
+  return inTurn(accessCommand && phrase`run ${command(accessCommand)}`, mount, setting, logStep);
 }
 
 export const restartOfClients = (situation: Situation) => (servesApiServer(situation) ? RESTART_KUBERNETES : undefined);

@@ -15,9 +15,10 @@ import {
 import type { Member } from '../../../protocol/wire/index.ts';
 import { memberName as printableName } from '../../cluster/index.ts';
 import { answeringStates, type Facts } from '../evidence/facts.ts';
-import { hasFormed, type ListAccess } from '../evidence/list-change.ts';
+import { type ListAccess } from '../evidence/list-change.ts';
+import { hasFormed, hasStarted } from '../../history/index.ts';
 import type { MemberCondition } from '../evidence/member-conditions.ts';
-import { hasStarted, localSubject } from '../evidence/node/identity.ts';
+import { localSubject } from '../evidence/node/identity.ts';
 import { localHistory } from '../evidence/node/history.ts';
 import type { Absence, LocalProof } from '../evidence/risk.ts';
 import { isSameSubject } from '../evidence/subject.ts';
@@ -35,7 +36,6 @@ import {
   onHost,
   orRecover,
   phrase,
-  stepsOf,
   stop,
   variant,
 } from '../fix.ts';
@@ -289,20 +289,15 @@ function rejoinHere(clearance: Clearance, situation: LocalProof, other: OtherClu
   const before = stepsBeforeAdding(clearance, other, ownUrls, entry);
   // These steps change the member list, and with it the value that --initial-cluster needs.
   if (before.length > 0) return inTurn(...before, RUN_AGAIN);
-  // A supervisor that starts etcd between these steps would write new data under the wrong member ID.
-  const cleared = aside ?? advice.stop;
-  if (way.kind === 'add')
-    return inTurn(
-      cleared,
-      phrase`add it with ${command(way.command, 'membership')}`,
-      startJoining(situation, other, undefined, start),
-    );
   const rest = { ...other, members: other.members.filter((member) => member !== entry) };
-  return inTurn(
-    cleared,
-    phrase`run ${command(way.command, 'membership')}`,
-    phrase`${variant('once that command has printed the settings of the new member, and while it waits', 'screen', 'once it waits for the new member')}, ${startJoining(situation, rest, undefined, start)}`,
-  );
+  const [change, join] = [command(way.command, 'membership'), startJoining(situation, rest, undefined, start)];
+  const onceItWaits = 'once that command has printed the settings of the new member, and while it waits';
+  const replace = phrase`run ${change}; then ${variant(onceItWaits, 'screen', 'once it waits')}, ${join}`;
+  const steps = way.kind === 'add' ? inTurn(phrase`add it with ${change}`, join) : replace;
+  // The two cases of a doubt leave no room for these steps. Without the old data, the next run has no doubt.
+  const askAgain = phrase`get the remaining steps with ${command(etcdctl`doctor ${{ endpoints: own.endpoints }}`)}`;
+  // A supervisor that starts etcd between these steps would write new data under the wrong member ID.
+  return inTurn(aside ?? advice.stop, clearance.hasDoubt ? variant(steps, 'screen', askAgain) : steps);
 }
 
 /**
@@ -324,7 +319,7 @@ export async function rejoining(
   });
   // Members that can still be started have to be compared first. So there is nothing to choose yet.
   const canWait = !hasFormed(other) || (!hasQuorum(other) && silentVoters(other, entry).length > 0);
-  if (!hasData || !canWait || !stepsOf(found.fix).some(({ kind }) => kind === 'rows')) return found;
+  if (!hasData || !canWait || found.risk !== 'choice') return { risk: 'none' as const, ...found };
   const keep = phrase`keep its data: the other members have never had a quorum, so this may be the only copy. Find out why they differ: on their hosts, run: ${bare(etcdctlAt({})`doctor --local`)}`;
   return { text, fix: phrase`${lead}${hasFormed(other) ? awaitQuorum(other, entry) : keep}` };
 }

@@ -11,7 +11,7 @@ import { type Facts } from '../evidence/facts.ts';
 import { listAccess } from '../evidence/list-change.ts';
 import { voterConditions } from '../evidence/member-conditions.ts';
 import { addressFaults, hostsOf, type Move, URL_FLAGS } from '../evidence/node/addresses.ts';
-import { hasStarted } from '../evidence/node/identity.ts';
+import { hasStarted } from '../../history/index.ts';
 import { initialCluster, listOf, type PortHolder } from '../../../host/machine/facts/index.ts';
 import type { Situation } from '../evidence/node/situation.ts';
 import { isLocalhost, withHost, withOtherScheme } from '../evidence/urls.ts';

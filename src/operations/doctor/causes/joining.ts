@@ -11,7 +11,7 @@ import { restoreOneFile, unlessRestoring } from '../advice/restore.ts';
 import { type Detection, failure, forEach, when } from '../cause.ts';
 import { type Facts, voterStates } from '../evidence/facts.ts';
 import { isSetAside, listOf, type StoredMember, valueOf } from '../../../host/machine/facts/index.ts';
-import { hasFormed } from '../evidence/list-change.ts';
+import { hasFormed } from '../../history/index.ts';
 import { localHistory } from '../evidence/node/history.ts';
 import { membershipFaults } from '../evidence/node/membership.ts';
 import { movedMembers } from '../evidence/node/moved.ts';

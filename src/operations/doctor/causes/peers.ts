@@ -12,7 +12,7 @@ import type { Facts } from '../evidence/facts.ts';
 import { missingLinks } from '../evidence/links.ts';
 import { listAccess } from '../evidence/list-change.ts';
 import { addressFaults } from '../evidence/node/addresses.ts';
-import { hasStarted } from '../evidence/node/identity.ts';
+import { hasStarted } from '../../history/index.ts';
 import type { Proof } from '../evidence/risk.ts';
 import { listOf } from '../../../host/machine/facts/index.ts';
 import { endpointsOf, hasQuorum, hearsNoPeer, type Situation, situations } from '../evidence/node/situation.ts';

@@ -2,7 +2,6 @@
 import type { Member } from '../../../protocol/wire/index.ts';
 import { type ClusterGroup, clusterIdOf } from '../../cluster/index.ts';
 import { derived, hasQuorumIn } from './facts.ts';
-import { hasStarted } from './node/identity.ts';
 import { haveSameItems } from './urls.ts';
 
 export interface ListAccess {
@@ -26,6 +25,3 @@ export const listAccess = derived(async (facts): Promise<ListAccess> => {
 });
 
 const endpointsIn = (group: ClusterGroup): string => [...new Set(group.map(({ endpoint }) => endpoint))].join(',');
-
-/** Whether any member has ever been part of a quorum. Otherwise the cluster has accepted no write. */
-export const hasFormed = ({ members }: { readonly members: readonly Member[] }): boolean => members.some(hasStarted);

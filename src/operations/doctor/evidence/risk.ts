@@ -6,13 +6,11 @@ import { ClientError } from '../../../client/index.ts';
 import type { ClusterList } from '../../../host/machine/facts/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import type { AnsweringMember, EndpointView } from '../../cluster/index.ts';
-import type { Containment } from '../../history/index.ts';
+import { decideSettingAside, type decideStart, hasFormed, type RiskEvidence, standingOf } from '../../history/index.ts';
 import { answeringStates, type Facts } from './facts.ts';
-import { hasFormed } from './list-change.ts';
 import type { MemberCondition } from './member-conditions.ts';
 import { localHistory } from './node/history.ts';
-import { hasStarted } from './node/identity.ts';
-import { endpointsOf, type Situation } from './node/situation.ts';
+import { canServe, endpointsOf, type Situation } from './node/situation.ts';
 import { isNeverAhead } from './progress.ts';
 import type { SilentCondition } from './silent-cluster.ts';
 
@@ -49,8 +47,15 @@ export type Risk =
   | { readonly kind: 'none' | 'not-compared' }
   /** Only its own host can read the data of a member that serves no clients. */
   | { readonly kind: 'unread' }
-  /** `reason` says why the sides could not be measured. */
-  | { readonly kind: 'choice'; readonly sides: readonly Side[]; readonly reason?: string | undefined };
+  | Undecided;
+
+/** A `doubt` ends if the operator knows that the other members have kept their data. `reason` says why doctor cannot tell. */
+export interface Undecided {
+  readonly kind: 'choice' | 'doubt';
+  readonly sides: readonly Side[];
+  readonly reason?: string | undefined;
+  readonly needsLogin?: boolean;
+}
 
 const NONE: Risk = { kind: 'none' };
 
@@ -75,45 +80,31 @@ const isBlank = (side: Side): boolean => side.revision === 1n && !side.mayHaveV2
 /** A cluster that has never had a quorum has data only if it was restored, and a restore leaves its members without names. */
 const isUnused = (cluster: ClusterList): boolean => !hasFormed(cluster) && cluster.members.every(({ name }) => name);
 
-/** Whether the other members list the node's member as they knew it, or have removed it. A restore does neither. */
-function isKnownToCluster({ stored, other, entry }: Situation & { readonly entry?: Member | undefined }): boolean {
-  const isListed = entry !== undefined && hasStarted(entry);
-  return stored?.kind === 'member' ? stored.clusterId === other?.clusterId && (!entry || isListed) : isListed;
-}
-
-/** `--force-new-cluster` keeps a single member, and a member that comes back gets a new ID. So two old IDs rule it out. */
-function mayBeDropped({ stored, storedList, other }: Situation): boolean {
-  const isListed = (id: bigint): boolean => other?.members.some(({ ID }) => ID === id) === true;
-  const kept = storedList?.members.filter(({ ID }) => isListed(ID)) ?? [];
-  return stored?.kind === 'member' && !isListed(stored.memberId) && kept.length < 2;
-}
-
 /** Undefined if the cluster is known to have another history. */
-function whyNotCompared({ answer, hasKeysGone }: Containment): string | undefined {
-  if (answer !== 'lacks') return 'a compaction or damage hides its last writes';
-  return hasKeysGone ? 'its keys are gone there, and a compaction hides whether clients deleted them' : undefined;
+function whyNotCompared({ answer, missing, isForgotten, canServe }: RiskEvidence, error?: string): string | undefined {
+  if (answer === 'lacks' || (isForgotten && canServe)) return undefined;
+  if (missing === 'last-entries') return 'the cluster lacks its last entries, which may have been acknowledged';
+  return error ?? `a compaction ${missing ? 'hides why its keys are gone there' : 'or damage hides its last writes'}`;
 }
 
-/** The risk of going on without the data of the node's member, which serves no clients. */
-export async function riskOfFiles(facts: Facts, situation: Situation): Promise<Risk> {
+/** The risk of a step with the node's member, which serves no clients. */
+export async function riskOfFiles(facts: Facts, situation: Situation, decide: typeof decideStart): Promise<Risk> {
   const [history, { node, other }] = [await localHistory(facts), situation];
-  if (history.answer === 'no-data' || history.answer === 'contains') return NONE;
-  // A removal needs a quorum, which has all committed writes. The member that `--force-new-cluster` keeps may lack some.
-  const isUnopposed = history.answer === 'not-contradicted' && !(history.hasKeysGone && mayBeDropped(situation));
-  if (isUnopposed && isKnownToCluster(situation)) return { kind: 'not-compared' };
+  const evidence: RiskEvidence = { ...history, ...standingOf(situation), canServe: canServe(other) };
+  const kind = decide(evidence);
+  if (kind === 'none' || kind === 'not-compared') return { kind };
   const { position, keyCount } = history;
-  const files = { dataDir: node.data?.path ?? 'DATA-DIR', walDir: node.data?.walDir };
+  const [ahead, reason] = 'status' in history ? [history.ahead] : [undefined, history.reason];
+  const files = { dataDir: node.data?.path ?? 'DATA-DIR', walDir: node.data?.walDir, isAhead: ahead === 'member' };
   const here = { ...files, ...(position && { revision: position.revision, index: position.index, keyCount }) };
-  if (history.answer === 'unknown')
-    return { kind: 'choice', sides: [here, await sideAt(facts, other && endpointsOf(other))], reason: history.reason };
-  const there = { ...(await sideOf(facts, history)), isAhead: history.ahead === 'cluster' };
-  const sides = [{ ...here, isAhead: history.ahead === 'member' }, there];
-  return { kind: 'choice', sides, reason: whyNotCompared(history) };
+  const there = await ('status' in history ? sideOf(facts, history) : sideAt(facts, other && endpointsOf(other)));
+  const sides = [here, { ...there, isAhead: ahead === 'cluster' }];
+  return { kind, sides, reason: whyNotCompared(evidence, reason), needsLogin: evidence.obstacle === 'login' };
 }
 
 async function riskOnNode(facts: Facts, proof: LocalProof): Promise<Risk> {
   const { own, other, entry } = proof;
-  if (own === undefined) return riskOfFiles(facts, proof);
+  if (own === undefined) return riskOfFiles(facts, proof, decideSettingAside);
   // A member that serves can take a write at any moment, so only a blank member is given up without a choice.
   const here = await sideOf(facts, own);
   if (isBlank(here) && entry) return NONE;

@@ -7,7 +7,7 @@ import { isDenied, isFromLearner, majorityOf } from '../../cluster/index.ts';
 import { filterAsync, flatMapAsync } from '../lists.ts';
 import { derived, type Facts } from './facts.ts';
 import { isUnanswered } from './metrics.ts';
-import { hasStarted } from './node/identity.ts';
+import { hasStarted } from '../../history/index.ts';
 import { type OtherCluster, otherCluster } from './node/situation.ts';
 import { type AnswerAt, askPeerUrls, showsRunningMember } from './peers.ts';
 import type { Subject } from './subject.ts';

@@ -4,16 +4,19 @@ import { spansOf } from '../../../../src/base/advice/render.ts';
 import type { Advice } from '../../../../src/base/index.ts';
 import { layOut, NEED } from '../../../../src/cli/command-parts/doctor/screen/rows.ts';
 import { nodeAdvice } from '../../../../src/cli/commands/doctor/node-advice.ts';
+import { ClientError } from '../../../../src/client/index.ts';
 import { findLocalMember } from '../../../../src/host/machine/index.ts';
-import type { LocalNode, NodeAdvice } from '../../../../src/host/machine/facts/index.ts';
+import type { DataDirectory, LocalNode, NodeAdvice } from '../../../../src/host/machine/facts/index.ts';
 import { diagnose } from '../../../../src/operations/doctor/index.ts';
+import type { Member } from '../../../../src/protocol/wire/index.ts';
 import { manifest } from '../../../support/host/node-layouts.ts';
 import { NodeRoot } from '../../../support/host/node-root.ts';
 import { emptyData, servingNode, stoppedNode } from '../../operations/doctor/causes/scenes.ts';
-import { memberOf } from '../../operations/doctor/facts.ts';
+import { answering, memberOf } from '../../operations/doctor/facts.ts';
 import { dataOf, settingsOf } from '../../operations/doctor/node-facts.ts';
 import { smallScreen } from '../../operations/doctor/screen-rules.ts';
 
+const MANIFEST = '/etc/kubernetes/manifests/etcd.yaml';
 const UNIT = '/etc/systemd/system/etcd.service';
 
 /** Returns the advice for a node with these files, as if they were below `/`. */
@@ -48,22 +51,56 @@ it.each([
   ['foreign-data', stored(OLD_ID, false), members.slice(1)],
   ['foreign-data', stored(OLD_ID, false), members],
 ])("kubeadm's steps for rejoining fit the screen with their verdict: %s, case %#", async (code, data, listed) => {
+  const { report, screen } = await onKubeadm(data, listed);
+  expect(report.findings[0]?.code).toBe(code);
+  expect(oneLine(screen)).toMatch(/etcdctl member (add|replace) .*--initial-cluster=.*manifest back/);
+  expect(heightOf(screen), screen).toBeLessThanOrEqual(23);
+});
+
+const ALL_KEYS_GONE = answering('not-contradicted', undefined, 'all-keys');
+const addedAgain = [{ ...members[0]!, ID: 11n, name: '', clientURLs: [] }, ...members.slice(1)];
+const damaged = { ...stored(NEW_ID, false), databaseGap: () => ({ index: 5n, start: 9n }) };
+
+it.each([
+  ['is stopped', stored(NEW_ID, false), members, /let the kubelet start etcd/],
+  ['was removed', stored(NEW_ID, false), members.slice(1), /member\.old-.*etcdctl doctor --only-endpoints=/],
+  ['was removed and added again', stored(NEW_ID, false), addedAgain, /member\.old-.*manifest back/],
+  ['is damaged', damaged, members, /member\.old-.*etcdctl doctor --only-endpoints=/],
+])("both cases of a doubt fit the screen if kubeadm's member %s", async (_, data, listed, steps) => {
+  const { screen } = await onKubeadm(data, listed, ALL_KEYS_GONE);
+  expect(oneLine(screen)).toMatch(/if the other members have kept their own data .* save both sides/);
+  expect(oneLine(screen)).toMatch(steps);
+  expect(heightOf(screen), screen).toBeLessThanOrEqual(23);
+});
+
+it('if the cluster needs a login, the screen asks for it, and has no other step', async () => {
+  const refuse = () => Promise.reject(new ClientError('rpc', 'etcdserver: user name is empty'));
+  const { screen } = await onKubeadm(stored(NEW_ID, false), members, refuse);
+  expect(oneLine(screen)).toContain('first run doctor again with --user');
+  expect(screen).not.toContain('kubelet');
+});
+
+it('the step that moves the manifest away first makes the folder for it', async () => {
+  expect(oneLine((await onKubeadm(emptyData, members)).screen)).toContain(
+    `run \`mkdir -p /etc/kubernetes/manifests.stopped\`, and stop etcd by moving ${MANIFEST} there`,
+  );
+});
+
+const oneLine = (screen: string): string => screen.replaceAll(/[\s\\]+/g, ' ');
+const heightOf = (screen: string): number => screen.match(/.{1,80}|^$/gm)!.length;
+
+async function onKubeadm(data: DataDirectory, listed: readonly Member[], containment = answering('contains')) {
   // Printed commands repeat the flags of an alias.
   const [cacert, cert, key] = ['ca.crt', 'peer.crt', 'peer.key'].map((name) => `/etc/kubernetes/pki/etcd/${name}`);
   const print = (value: Advice) => spansOf(value, { connection: { flags: { local: true, cacert, cert, key } } });
   const command = ['etcd', '--cert-file=/etc/kubernetes/pki/etcd/server.crt', '--initial-cluster=a'];
-  const advice = adviceOn({ '/etc/kubernetes/manifests/etcd.yaml': manifest('etcd', [{ name: 'etcd', command }]) });
+  const advice = adviceOn({ [MANIFEST]: manifest('etcd', [{ name: 'etcd', command }]) });
   const askPeer: LocalNode['askPeer'] = async (asked) =>
     asked === url(1, 2380) ? undefined : { clusterId: NEW_ID, members: listed };
-  const facts = stoppedNode({ advice, data, askPeer, settings: settingsOf(FIRST_NODE), network: undefined })();
-  const report = await diagnose({ ...facts, print }, { checks: ['node'] }, 0);
-  const screen = smallScreen(report);
-  expect(report.findings[0]?.code).toBe(code);
-  expect(screen.replaceAll(/[\s\\]+/g, ' ')).toMatch(
-    /etcdctl member (add|replace) .*--initial-cluster=.*manifest back/,
-  );
-  expect(screen.match(/.{1,80}|^$/gm)!.length, screen).toBeLessThanOrEqual(23);
-});
+  const facts = stoppedNode({ advice, data, askPeer, settings: { ...settingsOf(FIRST_NODE), source: MANIFEST }, network: undefined })();
+  const report = await diagnose({ ...facts, print, containment }, { checks: ['node'] }, 0);
+  return { report, screen: smallScreen(report) };
+}
 
 it('evidence gives way to a long fix before the verdict scrolls off the screen', () => {
   const row = (label: string, height: number) => ({ label, text: Array<string>(height).fill('x'), need: NEED.always });

@@ -81,8 +81,12 @@ export const probesOf = (changes: Partial<Facts['probes']> = {}): Facts['probes'
 
 /** The comparison of a member's files with the cluster of m2. */
 export const answering =
-  (answer: Containment['answer'], ahead?: Containment['ahead']): Facts['containment'] =>
-  async () => ({ answer, ahead, endpoint: 'https://10.0.0.2:2379', status: statusOf(2) });
+  (
+    answer: Containment['answer'],
+    ahead?: Containment['ahead'],
+    missing?: Containment['missing'],
+  ): Facts['containment'] =>
+  async () => ({ answer, ahead, missing, endpoint: 'https://10.0.0.2:2379', status: statusOf(2) });
 
 export function factsOf(states: readonly MemberState[] = [up(1), up(2), up(3)], changes: Partial<Facts> = {}): Facts {
   const members = states.map(({ member }) => member);

@@ -1,5 +1,6 @@
 /** What a fix may say for each answer about a member's history. test/slow/doctor/histories follows such fixes on real etcd. */
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { ClientError } from '../../../../src/client/index.ts';
 import type { StoredList } from '../../../../src/host/machine/facts/index.ts';
 import { examine } from '../../../../src/operations/doctor/engine.ts';
 import type { Facts } from '../../../../src/operations/doctor/evidence/facts.ts';
@@ -27,9 +28,15 @@ afterEach(() => vi.useRealTimers());
 
 const findingsOf = async (facts: Facts) => (await finish(examine(facts, ['hash', 'members', 'node']))).findings;
 
+const DOUBT =
+  /(run doctor again with --user.*)?if the other members have kept their own data .* forced them, (.*)\. Otherwise, or if you do not know, .*Save both sides.*help recovery$/;
+
 /** What the first fix does with the member's data. */
 async function outcomeOf(facts: Facts): Promise<string> {
   const { text, fix = '' } = (await findingsOf(facts))[0]!;
+  const [, login, steps] = DOUBT.exec(fix) ?? [];
+  if (steps !== undefined)
+    return login ? 'login' : `doubt, ${/^start\b/.test(steps) ? 'start' : /`mv /.test(steps) && 'aside'}`;
   if (/rename the folder|`mv /.test(fix)) return text.includes('could not be compared') ? 'kept aside' : 'aside';
   if (fix.endsWith('choose the side to keep: etcdctl help recovery')) return 'choice';
   return /^start\b/.test(fix) ? 'start' : fix;
@@ -69,28 +76,28 @@ const outOfReach = () => Promise.reject(new Error('connection refused'));
 const ANSWERS = [answering('contains'), answering('not-contradicted'), answering('lacks'), outOfReach];
 
 it.each([
-  ['is merely stopped', stoppedNode(), ['start', 'start', 'choice', 'start']],
+  ['is merely stopped', stoppedNode(), ['start', 'start', 'choice', 'doubt, start']],
   [
     'has its removal in its log',
     stoppedNode({ ...peersList(three.slice(1)), data: logged({ holdsRemoval: true }) }),
-    ['aside', 'kept aside', 'choice', 'choice'],
+    ['aside', 'kept aside', 'choice', 'doubt, aside'],
   ],
   [
     'has a shorter log than it has acknowledged',
     () => ({ ...stoppedNode({ data: logged({ lastIndex: 5n }) })(), acknowledged: async () => 9n }),
-    ['aside', 'kept aside', 'choice', 'choice'],
+    ['aside', 'kept aside', 'choice', 'doubt, aside'],
   ],
   [
     'has a database that is older than its log',
     stoppedNode({ data: dataOf(0n, { databaseGap: () => ({ index: 5n, start: 9n }) }) }),
-    ['aside', 'kept aside', 'choice', 'choice'],
+    ['aside', 'kept aside', 'choice', 'doubt, aside'],
   ],
   [
     'has damage that only the whole database shows',
     stoppedNode({ data: dataOf(0n, { openHistory: async () => historyOf({ damage: 'page 7 is damaged' }) }) }),
-    ['aside', 'kept aside', 'choice', 'choice'],
+    ['aside', 'kept aside', 'choice', 'doubt, aside'],
   ],
-  ['has a database and no log', stoppedNode({ data: withoutLog }), ['aside', 'kept aside', 'choice', 'choice']],
+  ['has a database and no log', stoppedNode({ data: withoutLog }), ['aside', 'kept aside', 'choice', 'doubt, aside']],
   [
     'was added, and has an old database without a log',
     stoppedNode({ data: withoutLog, ...peersList(restoredList) }),
@@ -105,28 +112,75 @@ it.each([
 });
 
 const addedAgain = memberOf(3, { ID: 33n });
+const unstarted = (ID: bigint, name: string) => memberOf(1, { ID, name, clientURLs: [] });
+const needsLogin = () => Promise.reject(new ClientError('rpc', 'etcdserver: user name is empty'));
+const restoredData = (lastIndex: bigint) => ({
+  ...logged({ lastIndex }),
+  read: () => ({ kind: 'member', memberId: 1n, clusterId: 0n, restoredAt: new Date(0) }) as const,
+});
+
+const HIDDEN = [
+  answering('not-contradicted'),
+  answering('not-contradicted', undefined, 'some-keys'),
+  answering('not-contradicted', undefined, 'all-keys'),
+  answering('contains', undefined, 'last-entries'),
+  needsLogin,
+];
+const FOUNDED_ANEW = peersList([unstarted(1n, 'm1'), ...three.slice(1)]);
+const AFTER_A_REMOVAL = ['kept aside', 'kept aside', 'doubt, aside', 'aside', 'login'];
+const MAYBE_DROPPED = ['kept aside', 'doubt, aside', 'doubt, aside', 'doubt, aside', 'login'];
+const ALWAYS_A_CHOICE = HIDDEN.map(() => 'choice');
 
 it.each([
-  ['two of its peers remain', three.slice(1), true, 'kept aside'],
-  ['one peer remains, as after --force-new-cluster', [memberOf(2)], true, 'choice'],
-  ['one peer remains, and the other was added again', [memberOf(2), addedAgain], true, 'choice'],
-  ['one peer remains, and has all its keys', [memberOf(2), addedAgain], false, 'kept aside'],
-])('after a compaction, the fix for a removed member if %s', async (_, members, hasKeysGone, expected) => {
-  const containment: Facts['containment'] = async (...args) => ({
-    ...(await answering('not-contradicted')(...args)),
-    hasKeysGone,
-  });
-  expect(await outcomeOf({ ...stoppedNode(peersList(members))(), containment })).toBe(expected);
+  ['is listed as it was', {}, ['start', 'doubt, start', 'doubt, start', 'start', 'login']],
+  ['is listed as never started, as in a cluster that was founded anew', FOUNDED_ANEW, ALWAYS_A_CHOICE],
+  [
+    'was restored, has served, and is listed as never started',
+    { ...FOUNDED_ANEW, data: restoredData(9n) },
+    ALWAYS_A_CHOICE,
+  ],
+  [
+    'is the last host of a restore',
+    { ...peersList(restoredList), data: restoredData(3n) },
+    ['start', 'start', 'doubt, start', 'start', 'start'],
+  ],
+  ['was removed, and both of its peers remain', peersList(three.slice(1)), AFTER_A_REMOVAL],
+  ['was removed and added again', peersList([unstarted(11n, ''), ...three.slice(1)]), AFTER_A_REMOVAL],
+  [
+    'has another ID than the founding member at its peer URL',
+    peersList([unstarted(11n, 'm1'), ...three.slice(1)]),
+    ['choice', 'choice', 'choice', 'aside', 'choice'],
+  ],
+  ['has one peer left, as after --force-new-cluster', peersList([memberOf(2)]), MAYBE_DROPPED],
+  ['has one peer left, beside a peer that was added again', peersList([memberOf(2), addedAgain]), MAYBE_DROPPED],
+  [
+    'has run alone',
+    { ...peersList(three.slice(1)), data: logged({ members: [memberOf(1)] }) },
+    ['kept aside', 'choice', 'choice', 'choice', 'choice'],
+  ],
+])('if the keys cannot tell, the member list decides the fix for a member that %s', async (_, node, expected) => {
+  const outcomes: string[] = [];
+  for (const containment of HIDDEN) outcomes.push(await outcomeOf({ ...stoppedNode(node)(), containment }));
+  expect(outcomes).toEqual(expected);
 });
 
 it('a cluster whose clients may have deleted all keys of a stopped member is not said to have another history', async () => {
-  const containment: Facts['containment'] = async (...args) => ({
-    ...(await answering('lacks')(...args)),
-    hasKeysGone: true,
-  });
+  const containment = answering('not-contradicted', undefined, 'all-keys');
   const [first] = await findingsOf({ ...stoppedNode()(), containment });
-  expect(first?.fix).toMatch(/keep it stopped\. doctor could not compare .* whether clients deleted them/);
+  expect(first?.fix).toMatch(/keep it stopped\. doctor could not compare .* hides why its keys are gone/);
 });
+
+it.each([
+  ['has served', three.slice(1), 'doubt, start'],
+  ['has never served', three.slice(1).map((member) => ({ ...member, clientURLs: [] })), 'start'],
+])(
+  'the fix for a member that is listed as never started by a peer without a quorum that %s',
+  async (_, peers, expected) => {
+    const members = [unstarted(1n, 'm1'), ...peers];
+    const askPeer = async (url: string) => (url === peerUrl(2) ? { clusterId: 0n, members } : undefined);
+    expect(await outcomeOf(stoppedNode({ askPeer })())).toBe(expected);
+  },
+);
 
 it('a member without data joins again although the cluster cannot be read', async () => {
   const [first] = await findingsOf({ ...stoppedNode({ data: emptyData })(), containment: outOfReach });

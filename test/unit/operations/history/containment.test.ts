@@ -27,12 +27,8 @@ async function measure({ writes, isCompacted, ...status }: Cluster, files: Memor
   if (isCompacted) store.compacted = store.revision;
   const maintenance = { status: { version: '3.3.15', raftIndex: 100n, raftTerm: 2n, ...status } };
   using history = await openStoredHistory(dependenciesOf(files), dataDirPaths('/data'));
-  const { answer, ahead, hasKeysGone } = await measureContainment(
-    store.access({ maintenance }),
-    ['127.0.0.1:1'],
-    history,
-  );
-  if (hasKeysGone) return `${answer}, keys gone`;
+  const { answer, ahead, missing } = await measureContainment(store.access({ maintenance }), ['127.0.0.1:1'], history);
+  if (missing) return `${answer}, ${missing} missing`;
   return ahead === undefined ? answer : `${answer}, ${ahead} ahead`;
 }
 
@@ -46,20 +42,25 @@ it.each<[string, string, Cluster]>([
   ['has written the same value later', 'lacks', { writes: ['/k/a=1', '/k/b=1', '/k/d=1', '/k/c=1'] }],
   ['has all writes, and a new log', 'lacks, cluster ahead', { writes: [...SHARED, '/k/d=1'], raftIndex: 6n }],
   ['has all writes, and a lower term', 'lacks', { writes: SHARED, raftTerm: 1n }],
-  ['has compacted later', 'not-contradicted', { writes: [...SHARED, '/k/c=2', '/k/d=1'], isCompacted: true }],
+  ['has compacted later', 'not-contradicted', { writes: [...SHARED, '/k/d=1'], isCompacted: true }],
+  [
+    'has compacted, and has created a key again',
+    'not-contradicted, some-keys missing',
+    { writes: [...SHARED, '/k/c', '/k/c=2'], isCompacted: true },
+  ],
   [
     'has compacted a deletion',
-    'not-contradicted, keys gone',
+    'not-contradicted, some-keys missing',
     { writes: [...SHARED, '/k/c', '/k/d=1'], isCompacted: true },
   ],
   [
     'never had the last key, and has compacted',
-    'not-contradicted, keys gone',
+    'not-contradicted, some-keys missing',
     { writes: ['/k/a=1', '/k/b=1', '/k/a=2', '/k/a=3'], isCompacted: true },
   ],
   [
     'has compacted, and has none of the keys',
-    'lacks, keys gone',
+    'not-contradicted, all-keys missing',
     { writes: [...SHARED, '/k/a /k/b /k/c'], isCompacted: true },
   ],
   [
@@ -86,7 +87,7 @@ it.each<[string, string, Cluster]>([
   expect(await measure(cluster)).toBe(expected);
 });
 
-it('a cluster that has none of the keys lacks the history, also if the user may not list its keys', async () => {
+it('all keys count as missing in a cluster that has none of them, also if the user may not list its keys', async () => {
   const store = new FakeStore().write(...SHARED, '/k/a /k/b /k/c');
   store.compacted = store.revision;
   const { kv } = await store.access().client();
@@ -95,7 +96,7 @@ it('a cluster that has none of the keys lacks the history, also if the user may 
     maintenance: { status: { version: '3.3.15', raftIndex: 100n, raftTerm: 2n } },
   });
   using history = await openStoredHistory(dependenciesOf(memberLog().files()), dataDirPaths('/data'));
-  expect(await measureContainment(access, ['127.0.0.1:1'], history)).toMatchObject({ answer: 'lacks' });
+  expect(await measureContainment(access, ['127.0.0.1:1'], history)).toMatchObject({ missing: 'all-keys' });
 });
 
 it('a cluster with a lower index lacks the history, also if the user may not read its keys', async () => {
@@ -113,8 +114,55 @@ it('a cluster with a lower index lacks the history, also if the user may not rea
   await expect(measureAt(100n)).rejects.toThrow('denied');
 });
 
-it('an entry that was never committed does not count', async () => {
-  expect(await measure({ writes: [...SHARED, '/k/e=1'] }, memberLog().add(put('/k/d', '1')).files())).toBe('contains');
+it.each<[string, string, Cluster]>([
+  ['has that write', 'contains', { writes: [...SHARED, '/k/d=1'] }],
+  ['has no later write', 'contains, last-entries missing', { writes: SHARED }],
+  ['has another write in its place', 'contains, last-entries missing', { writes: [...SHARED, '/k/e=1'] }],
+  [
+    'has that write, and has compacted',
+    'not-contradicted',
+    { writes: [...SHARED, '/k/d=1', '/k/e=1'], isCompacted: true },
+  ],
+  [
+    'has other writes, and has compacted',
+    'not-contradicted, last-entries missing',
+    { writes: [...SHARED, '/k/e=1', '/k/f=1'], isCompacted: true },
+  ],
+])('for a write above the commit index, the answer for a cluster that %s is "%s"', async (_, expected, cluster) => {
+  expect(await measure(cluster, memberLog().add(put('/k/d', '1')).files())).toBe(expected);
+});
+
+it.each([
+  ['the leader has a lower revision', { revision: 3n, raftIndex: 100n }, 'lacks'],
+  ['the leader has a lower index', { revision: 4n, raftIndex: 4n }, 'lacks'],
+  ['the leader is applying an entry', { revision: 5n, raftIndex: 6n }, 'user name is empty'],
+  ['only a follower answers', { revision: 3n, raftIndex: 4n, leader: 3n }, 'user name is empty'],
+])('without a login, only the counters can show another history: %s', async (_, { revision, ...status }, expected) => {
+  const access = new FakeStore().access({
+    kv: { range: () => new ClientError('rpc', 'etcdserver: user name is empty') },
+    maintenance: { status: { header: { member_id: 2n, revision }, leader: 2n, raftTerm: 2n, ...status } },
+  });
+  using history = await openStoredHistory(dependenciesOf(memberLog().files()), dataDirPaths('/data'));
+  const measuring = measureContainment(access, ['127.0.0.1:1'], history);
+  expect(await measuring.then(({ answer }) => answer, String)).toContain(expected);
+});
+
+it('a large value with a lease is contained, although etcd 3.7 omits the lease in a read of keys only', async () => {
+  const value = 'x'.repeat(70_000);
+  const large = { put: { key: Buffer.from('/k/d'), value: Buffer.from(value), lease: 7n } };
+  const files = memberLog()
+    .add({ lease_grant: { ID: 7n, TTL: 60n } }, large)
+    .commit()
+    .files();
+  expect(await measure({ writes: [...SHARED, '/k/d='] }, files)).toBe('contains');
+});
+
+it('the files of a removed member are not damaged', async () => {
+  const log = memberLog().remove(1n).commit();
+  const files = log.files();
+  files.put(DB, await log.database());
+  using history = await openStoredHistory(dependenciesOf(files), dataDirPaths('/data'));
+  expect(history).toMatchObject({ damage: undefined, isWhole: true, keyCount: 3 });
 });
 
 it('the writes that are only in the log count', async () => {

@@ -2,16 +2,20 @@
 import { messageOf } from '../../../../base/index.ts';
 import { ClientError } from '../../../../client/index.ts';
 import type { StoredHistory } from '../../../../offline/snapshot/index.ts';
-import type { Containment } from '../../../history/index.ts';
+import { isDenied } from '../../../cluster/index.ts';
+import type { Containment, RiskEvidence } from '../../../history/index.ts';
 import { derived, type Facts } from '../facts.ts';
-import { hasFormed } from '../list-change.ts';
-import { endpointsOf, hasQuorum, localSituation, type Situation } from './situation.ts';
+import { canServe, endpointsOf, localSituation, type Situation } from './situation.ts';
+
+type Unmeasured = Pick<RiskEvidence, 'obstacle'> & { readonly answer: 'no-data' | 'unknown'; readonly reason?: string };
 
 export type LocalHistory = Partial<Pick<StoredHistory, 'position' | 'keyCount' | 'damage'>> &
-  (Containment | { readonly answer: 'no-data' } | { readonly answer: 'unknown'; readonly reason: string });
+  (Containment | Unmeasured);
 
 const unknown = (reason: string) => ({ answer: 'unknown', reason }) as const;
 const failed = (error: unknown) => unknown(error instanceof ClientError ? error.summary() : messageOf(error));
+const unread = (error: unknown) =>
+  ({ ...failed(error), obstacle: error instanceof ClientError && isDenied(error) ? 'login' : 'cluster' }) as const;
 
 export const localHistory = derived(async (facts): Promise<LocalHistory> => {
   const situation = await localSituation(facts);
@@ -22,15 +26,15 @@ export const localHistory = derived(async (facts): Promise<LocalHistory> => {
 async function measure(facts: Facts, situation: Situation, endpoints: string): Promise<LocalHistory> {
   const { node, stored, storedList, other } = situation;
   if (node.data === undefined) return unknown('its data directory is unknown');
-  const canServe = other !== undefined && hasFormed(other) && hasQuorum(other);
   const mayBeBlank = stored?.kind === 'empty' || storedList?.isBlank || (await node.data.hasKeys?.()) === false;
-  if (!canServe && !mayBeBlank) return unknown('the other members have no quorum');
+  if (!canServe(other) && !mayBeBlank) return unknown('the other members have no quorum');
   using history = await node.data.openHistory();
-  const { position, keyCount, damage, isWhole, hasOtherData } = history;
-  if (isWhole && !hasOtherData && (position?.revision ?? 1n) === 1n && mayBeBlank) return { answer: 'no-data' };
+  const { position, keyCount, damage, isWhole, hasOtherData, uncommitted } = history;
+  const hasWrites = hasOtherData || uncommitted !== undefined || (position?.revision ?? 1n) > 1n;
+  if (isWhole && !hasWrites && mayBeBlank) return { answer: 'no-data' };
   // The files' damage and figures hold even if the cluster cannot be read, as without a login.
-  const found = canServe
-    ? await facts.containment(endpoints.split(','), history).catch(failed)
+  const found = canServe(other)
+    ? await facts.containment(endpoints.split(','), history).catch(unread)
     : unknown('there is no quorum');
   return { position, keyCount, damage, ...found };
 }

@@ -38,9 +38,6 @@ export function isOfOtherMember(settings: MemberSettings, url: string): boolean 
   return own.length > 0 && !own.some((each) => each.url === url) && entries.some((each) => each.url === url);
 }
 
-/** A member that was added has no client URL until it has started. */
-export const hasStarted = ({ clientURLs }: Member): boolean => clientURLs.length > 0;
-
 export interface PeerUrls {
   readonly own: readonly string[];
   readonly others: readonly string[];

@@ -1,10 +1,11 @@
 /** Decides why a member does not join, by comparing its data directory, its configured flags and the member list. */
 import type { Member } from '../../../../protocol/wire/index.ts';
+import { hasStarted, standingOf } from '../../../history/index.ts';
 import { classified, type Facts } from '../facts.ts';
 import { histories } from '../histories.ts';
 import { haveSameItems, isLocalhost } from '../urls.ts';
 import { localHistory } from './history.ts';
-import { claimedEntry, hasStarted } from './identity.ts';
+import { claimedEntry } from './identity.ts';
 import {
   initialCluster,
   isComplete,
@@ -100,15 +101,14 @@ async function withData(situation: Situation, stored: StoredMember, facts: Facts
     return [{ kind: isFounder ? 'founded-differently' : 'founded-anew', stored, other, entry }];
   }
   const listed = other.members.find(({ ID }) => ID === stored.memberId);
-  if (listed === undefined) return [{ kind: 'removed', stored, entry }];
+  if (listed === undefined || list?.isRemoved) return [{ kind: 'removed', stored, entry }];
   if (isOtherAlone(situation)) return [];
   // If its data directory was wiped, etcd derives its old ID again and writes a new log. It then panics when the leader
   // refers to lost entries.
   if (list?.isBlank && hasStarted(listed) && !isRunning) return [{ kind: 'data-lost', other, entry: listed }];
-  // Only a restore makes a cluster forget that a member has started.
-  const hasServed =
-    stored.restoredAt === undefined && list?.members.some((each) => each.ID === listed.ID && hasStarted(each));
-  if (hasServed && listed.name === '' && !isRunning) return [{ kind: 'not-restored', other, entry: listed }];
+  // A restore also forgets the names, which a cluster that was founded anew takes from --initial-cluster.
+  if (standingOf(situation).isForgotten && listed.name === '' && !isRunning)
+    return [{ kind: 'not-restored', other, entry: listed }];
   // A running member may have acknowledged more entries since its log was read.
   const lastIndex = isRunning ? undefined : list?.lastIndex;
   if (lastIndex === undefined) return [];
@@ -116,7 +116,7 @@ async function withData(situation: Situation, stored: StoredMember, facts: Facts
   const indexes = await Promise.all(urls.map((url) => facts.acknowledged(url, listed.ID)));
   // A new leader does not know what the member has acknowledged, but etcd's last error still says so.
   const [{ stopped } = {}] = await histories(facts).catch(() => []);
-  const logged = stopped && 'line' in stopped.end ? /tocommit\((\d+)\)/.exec(stopped.end.line ?? '')?.[1] : undefined;
+  const logged = stopped?.logged?.events.find(({ rule }) => rule === 'entries-lost')?.details.index;
   const acknowledged = [...indexes, BigInt(logged ?? 0)].find((index) => index !== undefined && index > lastIndex);
   return acknowledged === undefined ? [] : [{ kind: 'reverted', lastIndex, acknowledged, other, entry: listed }];
 }

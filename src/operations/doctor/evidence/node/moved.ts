@@ -4,7 +4,8 @@ import { isSet, listOf } from '../../../../host/machine/facts/index.ts';
 import { filterAsync } from '../../lists.ts';
 import { classified, type Facts } from '../facts.ts';
 import { leadsHere } from './addresses.ts';
-import { claimedEntry, hasStarted } from './identity.ts';
+import { claimedEntry } from './identity.ts';
+import { hasStarted } from '../../../history/index.ts';
 import { hasAddressOfOther, isOtherAlone, type Situation, situations } from './situation.ts';
 
 /** Has an item, with the member's entry and the URL at which it answers, only on the old host of a moved member. */

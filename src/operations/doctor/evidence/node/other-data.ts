@@ -3,7 +3,7 @@ import { givenValueOf, valueOf } from '../../../../host/machine/facts/index.ts';
 import { isRecent } from '../../times.ts';
 import { derived, type Facts } from '../facts.ts';
 import { histories } from '../histories.ts';
-import { hasFormed } from '../list-change.ts';
+import { hasFormed } from '../../../history/index.ts';
 import { ownServers } from '../certificates/roles.ts';
 import { replacedData } from './membership.ts';
 import { isDataHidden, localSituation, type Situation } from './situation.ts';

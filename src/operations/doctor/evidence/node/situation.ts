@@ -9,6 +9,7 @@ import { filterAsync } from '../../lists.ts';
 import { derived, type Facts } from '../facts.ts';
 import type { Subject } from '../subject.ts';
 import { isLocalhost, withHost } from '../urls.ts';
+import { hasFormed } from '../../../history/index.ts';
 import { currentSettings, isOfOtherMember, localSubject } from './identity.ts';
 import {
   type ClusterList,
@@ -216,6 +217,9 @@ export function otherCluster({ clusterId, members }: ClusterList, urls: readonly
 /** Whether enough of the other members are running to form a quorum, so that the member list can be changed. */
 export const hasQuorum = (other: OtherCluster): boolean =>
   votersOf({ members: other.answering }).length >= majorityOf(votersOf(other).length);
+
+export const canServe = (other: OtherCluster | undefined): boolean =>
+  other !== undefined && hasFormed(other) && hasQuorum(other);
 
 /**
  * The value of `--endpoints` that leads to the other members, for a command that must work while this node's member is

@@ -149,12 +149,7 @@ it('the way back to an old Kubernetes store is a warning, and restarts the API s
 it.each<[string, Partial<OtherStore>, string | undefined, RegExp]>([
   ['its own log directory', { walDir: '/old/wal' }, '/new/wal', /set --wal-dir=\/old\/wal; then start$/],
   ['its log inside', {}, '/new/wal', /remove --wal-dir; then start$/],
-  [
-    'a log that is not found',
-    { walDir: 'LOG-FOLDER' },
-    undefined,
-    /set --wal-dir=LOG-FOLDER, with that database's log/,
-  ],
+  ['a log that is not found', { isLogLost: true }, undefined, /set --wal-dir=LOG-FOLDER, with that database's log/],
   ["a log directory that has the new store's log", { walDir: '/wal' }, '/wal', /set --wal-dir=LOG-FOLDER/],
   [
     'files of root',
