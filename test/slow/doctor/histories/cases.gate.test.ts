@@ -25,6 +25,7 @@ const THIRD_DOWN: Operation = { kind: 'stop', on: [3] };
 const COMPACTION: Operation = { kind: 'compact', on: [1] };
 const OTHERS_RESTORED: Operation = { kind: 'restore with the old IDs', on: [1, 2], afterPowerCut: true, starts: true };
 const OTHERS_FOUNDED_ANEW: Operation = { kind: 'wipe', on: [1, 2], afterPowerCut: true, starts: true };
+const REWRITTEN_ANEW: Operation = { kind: 'found the cluster anew, delete its keys and write them again', on: [1, 2] };
 
 type Case = readonly [title: string, history: History, ending: Verdict['ending']];
 
@@ -90,6 +91,34 @@ const FURTHER: readonly Case[] = [
     onKubeadm({ kind: 'wipe', on: [3], starts: true }, OTHERS_FOUNDED_ANEW),
     'healthy',
   ],
+  [
+    'a master was removed and added again with its old data, and the others have compacted',
+    withMasters(THIRD_DOWN, { kind: 'add again with the old data', on: [3], starts: true }, COMPACTION),
+    'healthy',
+  ],
+  [
+    'all keys were written again and compacted while a member was down',
+    onKubeadm(THIRD_DOWN, { kind: 'delete all keys and write them again', on: [1] }, COMPACTION),
+    'healthy',
+  ],
+  [
+    'a master was removed, and needs a login',
+    { ...withMasters({ kind: 'remove', on: [3] }), hasAuth: true },
+    'healthy',
+  ],
+  [
+    'two hosts were reverted, have passed the counters of the third, and have compacted',
+    onKubeadm({ kind: 'put older copies back on two hosts', on: [1, 2] }, COMPACTION),
+    'choice',
+  ],
+  ['a new cluster has deleted its first keys, and has compacted', onKubeadm(REWRITTEN_ANEW, COMPACTION), 'choice'],
+  ['such a new cluster has lost its quorum', onKubeadm(REWRITTEN_ANEW, { kind: 'wipe', on: [2] }), 'choice'],
+  ['such a new cluster needs a login', { ...onKubeadm(REWRITTEN_ANEW, COMPACTION), hasAuth: true }, 'choice'],
+  [
+    'the forced member lacks a write that is above the commit index of the other members',
+    onKubeadm({ kind: 'force a member that has missed the last write', on: [1], starts: true }),
+    'choice',
+  ],
   ['the log of a member was deleted', onKubeadm({ kind: 'delete the log', on: [3], starts: true }), 'healthy'],
 ];
 
@@ -118,10 +147,12 @@ else {
       });
 
   const START = 'start etcd with `systemctl start etcd`';
+  const SWAPPED_DOUBT = `if the other members have kept their own data since this member stopped, and nobody has restored, reverted or forced them, see help recovery. Otherwise, or if you do not know, ${START}`;
   const WRONG_SCREENS = [
     ['sets the newest data aside', OTHERS_RESTORED, { fix: '`mv MEMBER MEMBER.old`' }, /writes were lost/],
     ['repeats itself', { kind: 'remove', on: [3] }, { fix: START }, /same fix/],
     ['calls a stopped member healthy', THIRD_DOWN, { isOk: true, fix: '' }, /called healthy/],
+    ['swaps the cases of a doubt', THIRD_DOWN, { fix: SWAPPED_DOUBT }, /everyday history/],
     ['asks to choose after a mere stop', THIRD_DOWN, { fix: 'etcdctl help recovery' }, /everyday history/],
   ] as const;
   for (const [title, operation, wrong, fault] of byDepth({ gate: [], full: [...WRONG_SCREENS] }))

@@ -4,8 +4,8 @@ import { Random } from '../../../support/random.ts';
 import type { EtcdRelease } from '../../../support/servers/binaries.ts';
 import type { Machine } from './machine.ts';
 import { type History, live, mayHideWrites } from './operations.ts';
-import { asksToChoose, follow, hasSteps, readScreen, type Screen } from './operator.ts';
-import { Site } from './site.ts';
+import { answerDoubt, asksToChoose, follow, hasDoubt, hasSteps, readScreen, type Screen } from './operator.ts';
+import { LOGIN, Site } from './site.ts';
 
 export interface Verdict {
   readonly ending: 'healthy' | 'choice' | 'stuck';
@@ -13,6 +13,8 @@ export interface Verdict {
   readonly faults: readonly string[];
   /** The screens that were read, and the commands that have failed. */
   readonly diary: readonly string[];
+  /** The number of screens that have left a doubt to the operator. */
+  readonly doubts: number;
 }
 
 const MAX_STEPS = 10;
@@ -25,6 +27,7 @@ const withoutFigures = (text: string): string => text.replaceAll(/\d+/g, '');
 class Visit {
   readonly faults: string[] = [];
   readonly diary: string[] = [];
+  doubts = 0;
   /** The keys that may be gone, because a fix has said that it could not compare them. */
   readonly excused = new Set<string>();
   readonly #site: Site;
@@ -75,17 +78,27 @@ class Visit {
   }
 
   async #screenOf(machine: Machine): Promise<Screen> {
-    let screen = await this.#read(this.#site, machine);
-    if (screen.fix.includes('doctor --hash')) screen = await this.#read(this.#site, machine, ['--hash']);
+    let screen = await this.#readWith(machine);
+    if (screen.fix.includes('doctor --hash')) screen = await this.#readWith(machine, '--hash');
     if (!screen.isOk && screen.fix.includes('URL_OF_EACH_MEMBER')) {
       const urls = this.#site.machines.map(({ host }) => host.clientUrl);
-      screen = await this.#read(this.#site, machine, [`--only-endpoints=${urls.join(',')}`]);
+      screen = await this.#readWith(machine, `--only-endpoints=${urls.join(',')}`);
     }
     const needsPeer = !hasSteps(screen) && /URL of a member that works|with another member's URL/.test(screen.fix);
     const peer = needsPeer ? (await this.#site.serving()).find((each) => each !== machine) : undefined;
-    if (peer) screen = await this.#read(this.#site, machine, [`--only-endpoints=${peer.host.clientUrl}`]);
+    if (peer) screen = await this.#readWith(machine, `--only-endpoints=${peer.host.clientUrl}`);
     this.diary.push(`--- on ${machine.name}\n${screen.text}`);
-    return screen;
+    if (hasDoubt(screen)) this.doubts++;
+    return answerDoubt(this.#site, screen);
+  }
+
+  /** Gives the login only to a screen that asks for it. */
+  async #readWith(machine: Machine, ...flags: string[]): Promise<Screen> {
+    const screen = await this.#read(this.#site, machine, flags);
+    const asksForLogin = (hasSteps(screen) || asksToChoose(screen) ? screen.fix : screen.text).includes('--user');
+    if (screen.isOk || !this.#history.hasAuth || !asksForLogin) return screen;
+    this.diary.push(`--- on ${machine.name}, without a login\n${screen.text}`);
+    return this.#read(this.#site, machine, [...flags, LOGIN]);
   }
 
   async #takesWrites(machine: Machine): Promise<boolean> {
@@ -113,16 +126,16 @@ class Visit {
 export async function judge(release: EtcdRelease, history: History, read = readScreen): Promise<Verdict> {
   const site = new Site(release, history);
   try {
-    const isEveryday = await live(site, history);
+    await live(site, history);
     const before = await site.survivingKeys();
     const visit = new Visit(site, history, read);
     const ending = await visit.run();
     const lost = before.difference(await site.survivingKeys()).difference(visit.excused);
-    const { faults, diary } = visit;
+    const { faults, diary, doubts } = visit;
     if (ending === 'stuck' && faults.length === 0) faults.push('the screens lead neither to a cure nor to a choice');
     if (lost.size > 0) faults.push(`${lost.size} acknowledged writes were lost or set aside`);
-    if (ending === 'choice' && isEveryday) faults.push('an everyday history ends in a choice');
-    return { ending, faults, diary };
+    if (ending === 'choice' && site.disturbed.size === 0) faults.push('an everyday history ends in a choice');
+    return { ending, faults, diary, doubts };
   } finally {
     await site.scene.end();
   }

@@ -12,12 +12,16 @@ const MANIFEST = '/etc/kubernetes/manifests/etcd.yaml';
 const MOVED_MANIFEST = '/etc/kubernetes/manifests.stopped/etcd.yaml';
 const REQUEST_TIMEOUT_MS = 2000;
 /** The files of a history are far smaller, apart from the zeros at the end of the log. */
-const READ_BYTES = 2 ** 20;
+const READ_BYTES = 2 ** 21;
+
+export const ROOT = { name: 'root', password: 'secret' };
 
 export const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
 export interface Answer {
   readonly header: { readonly revision: string; readonly member_id: string };
+  readonly token?: string;
+  readonly ID?: string;
   readonly kvs?: readonly { readonly key: string }[];
   readonly members?: readonly { readonly ID: string; readonly peerURLs: readonly string[] }[];
 }
@@ -46,6 +50,7 @@ export class Machine {
   readonly supervisor: Supervisor;
   readonly #scene: Scene;
   #manifestPath = MANIFEST;
+  #token: string | undefined;
 
   constructor(scene: Scene, number: number, supervisor: Supervisor) {
     this.#scene = scene;
@@ -72,10 +77,34 @@ export class Machine {
   /** Asks etcd's own JSON gateway, so that the truth owes nothing to our client. Undefined if the request fails. */
   async ask(method: string, request: object = {}): Promise<Answer | undefined> {
     if (!this.isRunning) return undefined;
+    const answer = await this.#post(method, request);
+    if (answer !== 'needs-login') return answer;
+    this.#token = undefined;
+    const login = await this.#post('auth/authenticate', ROOT);
+    if (typeof login === 'object') this.#token = login.token;
+    const second = await this.#post(method, request);
+    return second === 'needs-login' ? undefined : second;
+  }
+
+  /** Returns whether the write was acknowledged. */
+  async put(key: string, value = 'value', lease?: string): Promise<boolean> {
+    return (await this.ask('kv/put', { key: base64(key), value: base64(value), lease })) !== undefined;
+  }
+
+  /** Whether the member has asked for a login. */
+  get hasLogin(): boolean {
+    return this.#token !== undefined;
+  }
+
+  async #post(method: string, request: object): Promise<Answer | 'needs-login' | undefined> {
     const url = `${this.host.clientUrl}/${this.#scene.release.series === '3.3' ? 'v3beta' : 'v3'}/${method}`;
     const signal = AbortSignal.timeout(REQUEST_TIMEOUT_MS);
-    return fetch(url, { method: 'POST', body: JSON.stringify(request), signal, headers: { connection: 'close' } })
-      .then(async (answer) => (answer.ok ? ((await answer.json()) as Answer) : undefined))
+    const headers = { connection: 'close', ...(this.#token && { authorization: this.#token }) };
+    return fetch(url, { method: 'POST', body: JSON.stringify(request), signal, headers })
+      .then(async (answer) => {
+        if (answer.ok) return (await answer.json()) as Answer;
+        return /user name|auth token/.test(await answer.text()) ? ('needs-login' as const) : undefined;
+      })
       .catch(() => undefined);
   }
 
@@ -98,7 +127,9 @@ export class Machine {
 
   start(changes: Flags = {}): void {
     this.#moveManifest(MANIFEST);
-    if (!this.isRunning) this.host.start(changes);
+    if (this.isRunning) return;
+    this.#token = undefined;
+    this.host.start(changes);
   }
 
   /** Stops etcd as doctor's fixes say. @param to the folder to which a fix says to move the manifest, if it names one */

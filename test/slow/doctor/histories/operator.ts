@@ -12,7 +12,7 @@ import { fixOn, hostsIn } from '../../../integration/operations/doctor/incidents
 import { fakeIo } from '../../../support/fakes/fake-io.ts';
 import { printedArguments } from '../../../support/printed-commands.ts';
 import type { Machine } from './machine.ts';
-import type { Site } from './site.ts';
+import { LOGIN, type Site } from './site.ts';
 
 export interface Screen {
   readonly machine: Machine;
@@ -63,8 +63,21 @@ async function readOnce(site: Site, machine: Machine, flags: readonly string[]):
   return { machine, text: text || io.err(), isOk, fix: /^fix\b/m.test(text) ? fixOn(text) : '' };
 }
 
+const DOUBT =
+  /if the other members have kept their own data since this member stopped, and nobody has restored, reverted or forced them, (.*)Otherwise, or if you do not know, .*/;
+
+export const hasDoubt = ({ fix }: Screen): boolean => DOUBT.test(fix);
+
+/** Leaves of a doubt's two cases the case that applies. The operator knows what has happened to the other members. */
+export function answerDoubt(site: Site, screen: Screen): Screen {
+  const isOrdinary = site.disturbed.values().every((each) => each === screen.machine);
+  const fix = screen.fix.replace(DOUBT, (_, steps: string) => (isOrdinary ? steps.trim() : 'then compare both sides'));
+  return { ...screen, fix };
+}
+
 /** Whether the fix leaves the decision to the operator, or sends the operator to the recovery of a whole cluster. */
-export const asksToChoose = ({ fix }: Screen): boolean => /help recovery|(save and|then) compare/.test(fix);
+export const asksToChoose = ({ fix }: Screen): boolean =>
+  /help recovery|(save and|then) compare/.test(fix.replace(/If it cannot run (there|at that peer URL), .*/, ''));
 
 const STOP = /\bstop etcd (with|by moving)/;
 /** The kubelet starts etcd by itself once nothing kills it any more. */
@@ -91,7 +104,7 @@ export function hasSteps(screen: Screen): boolean {
 /** Carries out the steps of a fix. Returns the output of a command that has failed. */
 export async function follow(site: Site, screen: Screen): Promise<string | undefined> {
   const [{ machine }, steps] = [screen, stepsOf(screen)];
-  if (STOP.test(steps) || RESTART.test(steps)) await machine.stopAsTold(/\S+\.stopped/.exec(steps)?.[0]);
+  if (STOP.test(steps) || RESTART.test(steps)) await machine.stopAsTold(/\.stopped/.exec(steps)?.[0]);
   let replacement: ReturnType<typeof startTool> | undefined;
   for (const command of commandsOf(steps).filter((each) => CHANGE.test(each))) {
     machine.present();
@@ -99,7 +112,8 @@ export async function follow(site: Site, screen: Screen): Promise<string | undef
       if (!command.includes('etcd.yaml')) await site.scene.paste(command);
       continue;
     }
-    const run = startTool(site, printedArguments(command));
+    const args = printedArguments(command).filter((word) => !word.startsWith('--user'));
+    const run = startTool(site, site.setUp.hasAuth ? [...args, LOGIN] : args);
     if (command.includes('member replace')) {
       replacement = run;
       while (!/INITIAL_CLUSTER|initial-cluster/.test(run.io.out() + run.io.err()))

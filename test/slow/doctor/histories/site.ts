@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type Flags, initialCluster, Scene } from '../../../integration/operations/doctor/incidents/scene.ts';
 import type { EtcdRelease } from '../../../support/servers/binaries.ts';
 import { until } from '../../../support/until.ts';
-import { base64, copyFiles, Machine, type Supervisor } from './machine.ts';
+import { base64, copyFiles, Machine, ROOT, type Supervisor } from './machine.ts';
 
 export interface SetUp {
   readonly supervisor: Supervisor;
@@ -12,21 +12,33 @@ export interface SetUp {
   readonly snapshotsOften: boolean;
   /** As with kubeadm, the members join in turn. The first member's `--initial-cluster` then names only that member. */
   readonly joinsInTurn?: boolean;
+  readonly hasLeases?: boolean;
+  /** Whether a value is too large for doctor to fetch. With `hasLeases`, its key has a lease. */
+  readonly hasLargeValue?: boolean;
+  /** Whether each cluster gets authentication. The operator gives a login only if a screen asks for it. */
+  readonly hasAuth?: boolean;
 }
+
+export const LOGIN = `--user=${ROOT.name}:${ROOT.password}`;
 
 const SETTLE_MS = 5000;
 const KEYS_PER_ROUND = 3;
+const LARGE_VALUE = 'x'.repeat(70_000);
 
 export class Site {
   readonly scene: Scene;
   readonly machines: readonly Machine[];
-  /** The keys whose writes were acknowledged. No operation deletes them. */
+  /** The keys whose writes were acknowledged. An operation that deletes them writes them again. */
   readonly keys: string[] = [];
+  /** The machines that have been restored, reverted or forced, or have lost data without a quorum to give it back. */
+  readonly disturbed = new Set<Machine>();
+  readonly setUp: SetUp;
   #writeCount = 0;
 
-  constructor(release: EtcdRelease, { supervisor }: SetUp) {
+  constructor(release: EtcdRelease, setUp: SetUp) {
+    this.setUp = setUp;
     this.scene = new Scene(release);
-    this.machines = [1, 2, 3].map((number) => new Machine(this.scene, number, supervisor));
+    this.machines = [1, 2, 3].map((number) => new Machine(this.scene, number, setUp.supervisor));
   }
 
   get backup(): string {
@@ -38,7 +50,8 @@ export class Site {
     return join(this.scene.directory, `${name}.older`);
   }
 
-  async begin({ snapshotsOften, joinsInTurn }: SetUp): Promise<void> {
+  async begin(): Promise<void> {
+    const { snapshotsOften, joinsInTurn, hasAuth } = this.setUp;
     const flags = {
       'initial-cluster': initialCluster(this.machines.map(({ host }) => host)),
       'heartbeat-interval': '100',
@@ -46,12 +59,13 @@ export class Site {
       // Otherwise etcd refuses a change of the member list for five seconds after each start.
       'strict-reconfig-check': 'false',
       ...(snapshotsOften && { 'snapshot-count': '10' }),
-      ...(this.scene.release.series !== '3.3' && { 'log-level': 'info' }),
+      ...(this.scene.release.series !== '3.3' && { 'log-level': 'info', 'bcrypt-cost': '4' }),
     };
     for (const machine of this.machines) machine.start({ ...flags, ...(joinsInTurn && (await this.#admit(machine))) });
     await until(async () => (await this.serving()).length === 3);
     await until(async () => (await this.write()).length === 3);
-    await this.machines[0]!.host.go('snapshot', 'save', this.backup);
+    if (this.setUp.hasLargeValue) await this.#putWithLease(this.machines[0]!, '/large', LARGE_VALUE);
+    await this.machines[0]!.host.go('snapshot', 'save', this.backup, ...(hasAuth ? [LOGIN] : []));
     for (const machine of this.machines) {
       // A request for the hash makes etcd commit its database.
       await machine.ask('maintenance/hash');
@@ -94,18 +108,38 @@ export class Site {
   }
 
   async #writeAt(machine: Machine): Promise<boolean> {
-    for (let count = 0; count < KEYS_PER_ROUND; count++) {
-      const key = `/kept/${this.#writeCount++}/end`;
-      if (!(await machine.ask('kv/put', { key: base64(key), value: base64('value') }))) return false;
-      this.keys.push(key);
-    }
+    if (this.setUp.hasAuth) await this.#enableAuth(machine);
+    for (let count = 0; count < KEYS_PER_ROUND; count++) if (!(await this.writeKey(machine))) return false;
+    if (this.setUp.hasLeases) await this.#putWithLease(machine, `/leased/${machine.name}`, 'value');
     await machine.ask('kv/deleterange', { key: base64('/heartbeat') });
     return this.beat(machine);
   }
 
+  /** Writes a new key. Returns whether the write was acknowledged. */
+  async writeKey(machine: Machine): Promise<boolean> {
+    const key = `/kept/${this.#writeCount++}/end`;
+    const isWritten = await machine.put(key);
+    if (isWritten) this.keys.push(key);
+    return isWritten;
+  }
+
+  async #putWithLease(machine: Machine, key: string, value: string): Promise<void> {
+    const lease = this.setUp.hasLeases ? await machine.ask('lease/grant', { TTL: 3600 }) : undefined;
+    await machine.put(key, value, lease?.ID);
+  }
+
+  /** The set-up's automation does this in a cluster that was founded anew too. */
+  async #enableAuth(machine: Machine): Promise<void> {
+    if (!(await machine.ask('kv/range', { key: base64('probe') })) || machine.hasLogin) return;
+    await machine.ask('auth/user/add', ROOT);
+    await machine.ask('auth/role/add', { name: 'root' });
+    await machine.ask('auth/user/grant', { user: ROOT.name, role: 'root' });
+    await machine.ask('auth/enable');
+  }
+
   /** Writes a key that every side keeps writing, as Kubernetes does. Returns whether the write was acknowledged. */
-  async beat(machine: Machine): Promise<boolean> {
-    return (await machine.ask('kv/put', { key: base64('/heartbeat'), value: base64('alive') })) !== undefined;
+  beat(machine: Machine): Promise<boolean> {
+    return machine.put('/heartbeat', 'alive');
   }
 
   /** The acknowledged keys that any machine still has. */
