@@ -97,7 +97,13 @@ async function onKubeadm(data: DataDirectory, listed: readonly Member[], contain
   const advice = adviceOn({ [MANIFEST]: manifest('etcd', [{ name: 'etcd', command }]) });
   const askPeer: LocalNode['askPeer'] = async (asked) =>
     asked === url(1, 2380) ? undefined : { clusterId: NEW_ID, members: listed };
-  const facts = stoppedNode({ advice, data, askPeer, settings: { ...settingsOf(FIRST_NODE), source: MANIFEST }, network: undefined })();
+  const facts = stoppedNode({
+    advice,
+    data,
+    askPeer,
+    settings: { ...settingsOf(FIRST_NODE), source: MANIFEST },
+    network: undefined,
+  })();
   const report = await diagnose({ ...facts, print, containment }, { checks: ['node'] }, 0);
   return { report, screen: smallScreen(report) };
 }
