@@ -37,8 +37,9 @@ export function decideStart(evidence: RiskEvidence): FileRisk {
 
 /** The member's data is moved away, and the member joins again. */
 export function decideSettingAside(evidence: RiskEvidence): FileRisk {
-  const { answer, isKnown, hasRunAlone } = evidence;
-  const hasDoubt = isInDoubt(evidence);
+  const { answer, isKnown, isAddedAgain, hasRunAlone, canServe } = evidence;
+  // The cluster may need the new entry for its quorum, and cannot be compared until that member has joined.
+  const hasDoubt = isInDoubt(evidence) || (isAddedAgain && !canServe);
   if (answer === 'no-data' || (answer === 'contains' && !hasDoubt)) return 'none';
   if (answer === 'lacks' || !isKnown) return 'choice';
   if (hasDoubt) return hasRunAlone ? 'choice' : 'doubt';

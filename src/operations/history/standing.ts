@@ -14,6 +14,8 @@ interface Views {
 export interface Standing {
   /** The cluster lists the member as it knew it, has removed it, or has added it again under a new ID. */
   readonly isKnown: boolean;
+  /** The member's entry has a new ID, and has never started. */
+  readonly isAddedAgain: boolean;
   /** The files have served, but the cluster lists their ID as never started. So it was restored or founded anew. */
   readonly isForgotten: boolean;
   /** Whether the cluster has ever had a quorum, and so may have writes. */
@@ -49,6 +51,7 @@ export function standingOf({ stored, storedList, other, entry }: Views): Standin
     isKnown: files
       ? files.clusterId === other?.clusterId && (entry === undefined || isEntryStarted || isAddedAgain)
       : isEntryStarted,
+    isAddedAgain,
     isForgotten: hasServed && listed !== undefined && !hasStarted(listed),
     hasFormed: other !== undefined && hasFormed(other),
     departure: files && listed === undefined ? departure : undefined,

@@ -72,7 +72,11 @@ export function dataDirectoryOf(
     read: () =>
       checked(() => {
         const identity = readStoredIdentity(nodeFiles, paths);
-        if (identity === undefined) return { kind: 'empty' };
+        if (identity === undefined)
+          return {
+            kind: 'empty',
+            ...(walDir === undefined && pathsIn(paths.walDir).length > 0 && { hasRemains: true }),
+          };
         const { memberId, clusterId, restoreFile } = identity;
         const restoredAt = restoreFile ? tryStat(restoreFile)?.mtime : undefined;
         return { kind: 'member', memberId, clusterId, restoredAt };

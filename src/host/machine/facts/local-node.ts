@@ -67,8 +67,11 @@ export interface UnreadData {
   readonly error: string;
 }
 
-/** `empty` means that there is no write-ahead log, so etcd would follow its `--initial-*` flags. */
-export type StoredData = StoredMember | UnreadData | { readonly kind: 'empty' };
+/**
+ * `empty` means that there is no write-ahead log, so etcd would follow its `--initial-*` flags. With `hasRemains`, the
+ * folder `member/wal` has other files, which etcd 3.3 takes for a log that it cannot open.
+ */
+export type StoredData = StoredMember | UnreadData | { readonly kind: 'empty'; readonly hasRemains?: true };
 
 /** Files that take space, and that the member does not need. */
 export interface SpaceUser {

@@ -255,7 +255,7 @@ export function startJoining(
  * stays, because it may be a mount point.
  */
 function setDataAside({ node, stored, now }: Situation, hasData: boolean): Fix | undefined {
-  if (node.data === undefined || (stored?.kind === 'empty' && !hasData)) return undefined;
+  if (node.data === undefined || (stored?.kind === 'empty' && !hasData && !stored.hasRemains)) return undefined;
   const { path, walDir } = node.data;
   const member = join(path, 'member');
   const isLogApart = walDir !== undefined && stored?.kind !== 'empty' && !walDir.startsWith(`${member}/`);
@@ -319,7 +319,7 @@ export async function rejoining(
   });
   // Members that can still be started have to be compared first. So there is nothing to choose yet.
   const canWait = !hasFormed(other) || (!hasQuorum(other) && silentVoters(other, entry).length > 0);
-  if (!hasData || !canWait || found.risk !== 'choice') return { risk: 'none' as const, ...found };
+  if (!hasData || !canWait || found.risk === undefined) return { risk: 'none' as const, ...found };
   const keep = phrase`keep its data: the other members have never had a quorum, so this may be the only copy. Find out why they differ: on their hosts, run: ${bare(etcdctlAt({})`doctor --local`)}`;
   return { text, fix: phrase`${lead}${hasFormed(other) ? awaitQuorum(other, entry) : keep}` };
 }

@@ -97,6 +97,11 @@ const FURTHER: readonly Case[] = [
     'healthy',
   ],
   [
+    'the quorum depends on a member that was added again with its old data',
+    onKubeadm({ kind: 'remove', on: [2] }, { kind: 'add again with the old data', on: [3], starts: true }),
+    'healthy',
+  ],
+  [
     'all keys were written again and compacted while a member was down',
     onKubeadm(THIRD_DOWN, { kind: 'delete all keys and write them again', on: [1] }, COMPACTION),
     'healthy',

@@ -182,6 +182,17 @@ it.each([
   },
 );
 
+it('a member that was added again gets a doubt if the quorum depends on its new entry', async () => {
+  const askPeer = async (url: string) =>
+    url === peerUrl(2) ? { clusterId: 0n, members: [unstarted(11n, ''), memberOf(2)] } : undefined;
+  expect(await outcomeOf(stoppedNode({ askPeer })())).toBe('doubt, aside');
+});
+
+it('the remains of a deleted log are set aside before the member joins again', async () => {
+  const data = dataOf(0n, { read: () => ({ kind: 'empty', hasRemains: true }) });
+  expect(await outcomeOf(stoppedNode({ data })())).toBe('aside');
+});
+
 it('a member without data joins again although the cluster cannot be read', async () => {
   const [first] = await findingsOf({ ...stoppedNode({ data: emptyData })(), containment: outOfReach });
   expect(first?.fix).toContain('member replace');
