@@ -76,6 +76,11 @@ export function rangeHint(context: Context, [first = '', end = '']: readonly str
   return hint`get reads the range from ${quote(first)} to before ${quote(end)}. To read several keys, use --prefix, --glob, or one get for each key`;
 }
 
+/** Tells a person how to look into the only folder. The prefix `/registry` selects the folder `/registry/`, not its entries. */
+export function hintAtNextLevel(context: Context, folder: Uint8Array): void {
+  if (isPersonAtShell(context.io)) context.report(hint`to list the entries of this folder, use ${shellWord(folder)}`);
+}
+
 /** Tells a person if the argument of `export` matches no key, and looks like a pattern or the name of an output file. */
 export async function hintAtExportArgument(context: Context, prefix: Uint8Array): Promise<void> {
   const path = rawText(prefix);

@@ -56,7 +56,7 @@ export async function chooseBackup(context: Context, path: string): Promise<stri
   const { choiceOf } = await import('../../operations/backup/check/index.ts');
   const { chosen, doubts } = choiceOf(check);
   if (chosen === undefined || doubts.length > 0) {
-    const lacksKey = context.identity === undefined && check.backups.some(isAgeFile);
+    const lacksKey = context.identity === undefined && check.backups.some(takesIdentity);
     throw commandError(`cannot choose a backup in ${printable(path)}: ${printable(doubts.join('; '))}`, [
       ...(lacksKey ? [hint`to open the encrypted backups, give their key with --identity=FILE`] : []),
       hint`give the path of one backup; to list them: ${etcdutl`snapshot verify ${path}`}`,
@@ -69,7 +69,8 @@ export async function chooseBackup(context: Context, path: string): Promise<stri
   return isMemberDatabase(chosen.path) ? dirname(dirname(chosen.path)) : chosen.path;
 }
 
-const isAgeFile = ({ state, path }: CheckedBackup): boolean => state === 'unchecked' && path.endsWith('.age');
+export const takesIdentity = (backup: CheckedBackup): boolean =>
+  backup.state === 'unchecked' && backup.takesIdentity === true;
 
 /** Whether a path is a directory, but holds no member's files. */
 export async function isBackupFolder(path: string): Promise<boolean> {

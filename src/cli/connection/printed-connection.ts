@@ -14,7 +14,7 @@ import { distinctEndpoints } from './endpoint-lists.ts';
  */
 export function printedConnection(
   { env, isKubectlPlugin }: Io,
-  { flags, set, endpointLists }: SettingsSource,
+  { flags, set, endpointLists }: Pick<SettingsSource, 'flags' | 'set' | 'endpointLists'>,
   context: string,
 ): PrintedConnection {
   const printed: Record<string, string | string[] | true> = context === '' ? {} : { context };

@@ -1,9 +1,11 @@
 /** Ends a v3 command line that has failed. Its error gets the hints that depend on the command and on the typed words. */
-import { advice, hint } from '../../base/index.ts';
-import { accessFlags, UNSUPPORTED_FORMAT, variableName } from '../connection/index.ts';
+import { withCauses } from '../../base/bugs.ts';
+import { advice, detailsOf, hint } from '../../base/index.ts';
+import { SnapshotError } from '../../offline/snapshot/errors.ts';
+import { accessFlags, globalFlags, printedConnection, UNSUPPORTED_FORMAT, variableName } from '../connection/index.ts';
 import { CliError, withDetails } from '../errors/errors.ts';
 import { ExitCode } from '../errors/exit-codes.ts';
-import { FlagError, flagName, UnknownCommandError } from '../flags/index.ts';
+import { FlagError, flagName, UnknownCommandError, valuesOf } from '../flags/index.ts';
 import { dashTexts } from '../flags/typographic-dash.ts';
 import { showsRemarks } from '../io/audience.ts';
 import { exampleWithoutTarget } from '../io/adviser.ts';
@@ -14,7 +16,7 @@ import { askedFormat, type CommandLine, type Start } from './invocation.ts';
 import { argumentCount } from './mistakes.ts';
 import type { TreeCommand } from './program.ts';
 import { reportError } from './report-error.ts';
-import { wordFlagHint } from './help/recipes.ts';
+import { publicKeyHint, wordFlagHint } from './help/recipes.ts';
 import { withUsageHint } from './help/usage-hint.ts';
 
 /**
@@ -22,7 +24,7 @@ import { withUsageHint } from './help/usage-hint.ts';
  * @returns the exit code
  */
 export async function failCommand(given: CommandLine, error: unknown, hasOptions: boolean): Promise<number> {
-  const line = hasOptions ? given : withoutTarget(given);
+  const line = hasOptions ? given : withTypedTarget(withoutTarget(given));
   line.metrics?.end(ExitCode.Error, error);
   const explained = showsRemarks(line) ? withExample(line, error, hasOptions) : error;
   return report(line, line.selected, withWordHint(line, withMetricsHint(line, explained)));
@@ -74,11 +76,31 @@ function withoutTarget<Step extends Start>(step: Step): Step {
   return withAdviser(step, step.adviser.with({ lacksTarget }));
 }
 
+/** A command for files resolves no cluster, so a hint that needs the cluster repeats the typed flags. */
+function withTypedTarget(line: CommandLine): CommandLine {
+  const { io, command, typed, adviser } = line;
+  const isTyped = CONNECTION_FLAGS.some((flag) => typed.has(flag));
+  if (!command.offline || !isTyped || (adviser.printing.lacksTarget === 'context' && !typed.has('context')))
+    return line;
+  const flags = valuesOf(globalFlags, typed);
+  const printed = printedConnection(io, { flags, set: new Set(typed.keys()) }, flags.context);
+  const local = { local: flags.local || undefined, localMember: flags.localMember || undefined };
+  const connection = { ...printed, flags: { ...printed.flags, ...local } };
+  return withAdviser(line, adviser.with({ findConnection: () => connection, lacksTarget: 'flags' }));
+}
+
+/** A public key may be in the key file, or in the place of a flag's value. */
+function withPublicKeyHint({ argv }: Start, { flags }: TreeCommand, error: unknown): unknown {
+  const isInFile = withCauses(error).some((each) => each instanceof SnapshotError && each.reason === 'public-key');
+  if (!('encrypt' in flags) || !(isInFile || argv.some((word) => /(^|=)age1[a-z\d]{58}$/.test(word)))) return error;
+  return withDetails(error, [...detailsOf(error), publicKeyHint()]);
+}
+
 async function report(start: Start, selected: TreeCommand, error: unknown): Promise<number> {
   const { argv } = start;
   start.reporter.showAll();
   const isUnparsed = error instanceof FlagError || error instanceof UnknownCommandError;
-  const explained = isUnparsed ? withUsageHint(error, selected, argv) : error;
+  const explained = withPublicKeyHint(start, selected, isUnparsed ? withUsageHint(error, selected, argv) : error);
   const words = argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv;
   const { exitCode, showUsage } = await reportError(start, explained, argv, dashTexts(words, selected.flags));
   if (showUsage) {

@@ -28,6 +28,8 @@ const allGlobals = { ...globalFlags, ...v2Globals };
 /** The global flags that may also follow the command. */
 const trailingGlobals = { help: v2Globals.help, yes: v2Globals.yes };
 
+const SAVE_INSTEAD = 'To back up a cluster, use "snapshot save FILE". "backup" is for the v2 API.';
+
 export async function runV2(start: Start): Promise<number> {
   const { io, tool, argv } = start;
   // A command resolves its target only when it connects. From then on, the commands in an error lead to that target.
@@ -45,12 +47,19 @@ export async function runV2(start: Start): Promise<number> {
     await runCommand(start, name, words, typed, onTarget);
     return 0;
   } catch (error) {
+    if (meansSnapshot(start, name) && !typed.has('dataDir')) start.reporter.report(SAVE_INSTEAD);
     if (error instanceof UsageError) io.stdout.write(`Incorrect Usage.\n\n${helpText(v2Commands, name, adviser.text)}`);
     const failed = withAdviser(start, adviser);
     const exitCode = reportFailure(failed, withV3Hint(io, error, name, argv), argv);
     failed.reporter.release();
     return exitCode;
   }
+}
+
+/** Where v3 is the API, a user who tries `backup` most likely looks for `snapshot save`. */
+function meansSnapshot({ io, replaces }: Start, name: string): boolean {
+  const api = io.env['ETCDCTL_API'];
+  return name === 'backup' && (api === '3' || (api !== '2' && !hasTrait(replaces, 'defaultsToV2')));
 }
 
 /** Removes the name of the command from `words`. The name is a group's name, or empty, if the words end early. */
@@ -84,8 +93,10 @@ async function runCommand(
     takesValue: command?.usage.endsWith('<value>') === true,
     imitates: replaces !== undefined,
   });
-  if (command === undefined || typed.get('help') === true)
+  if (command === undefined || typed.get('help') === true) {
+    if (meansSnapshot(start, name)) io.stdout.write(`${SAVE_INSTEAD}\n\n`);
     return io.stdout.write(helpText(v2Commands, name, adviser.text));
+  }
   const isGoFlag = (key: string): boolean => key !== 'yes' && (key in v2Globals || key in command.flags);
   const isLenient = !isPersonAtShell(io) && [...typed.keys()].every(isGoFlag);
   refuseDashes(command.usage, positional, { ...v2Globals, ...specs }, { isLenient, isGoFlag });

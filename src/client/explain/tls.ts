@@ -35,7 +35,17 @@ const day = (date: Date): string => date.toISOString().replace('.000Z', 'Z');
 
 const CLIENT_PAIR = '--cert and --key (ETCDCTL_CERT, ETCDCTL_KEY)';
 const AUTHORITY = '--cacert (ETCDCTL_CACERT)';
-const PLAINTEXT = 'use http:// in --endpoints, or drop --cacert, --cert, --key and their variables';
+
+/** Names only the settings that have selected TLS. With a scheme in the endpoint, it would not help to drop them. */
+function plaintextHint({ text }: Endpoint, { tls }: Situation): string {
+  const given = [
+    ...(tls?.caFile ? [AUTHORITY] : []),
+    ...(tls?.certFile ? [CLIENT_PAIR] : []),
+    ...(tls?.skipVerify ? ['--insecure-skip-tls-verify (ETCDCTL_INSECURE_SKIP_TLS_VERIFY)'] : []),
+  ];
+  const canDrop = given.length > 0 && !/^(https|unixs):/.test(text);
+  return `use http:// in --endpoints${canDrop ? `, or drop ${given.join(', ')}` : ''}`;
+}
 
 /**
  * Explains a failed TLS handshake from its error code: one of OpenSSL's (as Node reports it), or the alert that the
@@ -44,6 +54,8 @@ const PLAINTEXT = 'use http:// in --endpoints, or drop --cacert, --cert, --key a
 export function explainTls(endpoint: Endpoint, failure: TransportFailure, situation: Situation): Explanation {
   const { code } = failure;
   if (unknownAuthority.has(code)) return explainAuthority(situation);
+  if (code === 'ERR_SSL_WRONG_VERSION_NUMBER' || code === 'ERR_SSL_PACKET_LENGTH_TOO_LONG')
+    return { cause: 'TLS: the server answered in plaintext', hint: plaintextHint(endpoint, situation) };
   const fixed = fixedCauses[code];
   if (fixed !== undefined) return fixed;
   if (code === OwnFailureCode.InvalidCertificate)
@@ -57,7 +69,7 @@ export function explainTls(endpoint: Endpoint, failure: TransportFailure, situat
   if (/ALERT_(UNKNOWN_CA|CERTIFICATE_\w+|UNSUPPORTED_CERTIFICATE|ACCESS_DENIED|DECRYPT_ERROR)/.test(code))
     return explainRejected(code, situation);
   if (code === OwnFailureCode.ClosedBeforeSettings) return explainRequired(situation);
-  if (closedByPeer.has(code)) return explainClosedConnection(situation);
+  if (closedByPeer.has(code)) return explainClosedConnection(plaintextHint(endpoint, situation), situation);
   if (/PROTOCOL_VERSION|UNSUPPORTED_PROTOCOL/.test(code)) return { cause: 'TLS: the server speaks no TLS 1.2 or 1.3' };
   return { cause: `the TLS handshake failed: ${failure.message} (${code})` };
 }
@@ -103,8 +115,6 @@ const fixedCauses: Readonly<Record<string, Explanation>> = {
     cause: "TLS: the server's certificate (or its authority's) is signed with SHA-1 or MD5, which can be forged",
     hint: "issue the server's certificate anew, signed with SHA-256",
   },
-  ERR_SSL_WRONG_VERSION_NUMBER: { cause: 'TLS: the server answered in plaintext', hint: PLAINTEXT },
-  ERR_SSL_PACKET_LENGTH_TOO_LONG: { cause: 'TLS: the server answered in plaintext', hint: PLAINTEXT },
   [OwnFailureCode.AlpnRefused]: {
     cause: 'the TLS server does not offer HTTP/2: not the client port of etcd, or a proxy in between',
     hint: 'check --endpoints (ETCDCTL_ENDPOINTS)',
@@ -151,13 +161,13 @@ function explainNames(endpoint: Endpoint, failure: TransportFailure, { tls }: Si
  * Explains a connection that was closed without a TLS alert. There are three possible causes: the server does not use
  * TLS, it rejected the client certificate, or the server behind a tunnel or load balancer is down.
  */
-function explainClosedConnection({ tls }: Situation): Explanation {
+function explainClosedConnection(plaintext: string, { tls }: Situation): Explanation {
   const cause = 'the server hung up during the TLS handshake: it probably speaks plaintext';
   const relayed = 'behind a tunnel or balancer, check that etcd is running';
-  if (tls === undefined || tls.certFile === '') return { cause, hint: `${PLAINTEXT}; ${relayed}` };
+  if (tls === undefined || tls.certFile === '') return { cause, hint: `${plaintext}; ${relayed}` };
   return {
     cause: `${cause}, or it rejected the client certificate ${tls.certFile}`,
-    hint: `${PLAINTEXT}; or check ${CLIENT_PAIR}; ${relayed}`,
+    hint: `${plaintext}; or check ${CLIENT_PAIR}; ${relayed}`,
   };
 }
 

@@ -24,10 +24,11 @@ export type SnapshotFault =
  * The cases within a fault that callers treat differently.
  * - `encrypted` (`packed`): the entry of an archive needs a password
  * - `no-key` (`packed`): the keys of `--identity` cannot be read, or do not open the file
+ * - `public-key` (`packed`): like `no-key`, for a file that has a public key in the place of a secret key
  * - `no-snapshot` (`choice`): an archive has neither a snapshot nor a data directory
  * - `etcd-runs` (`exists`): etcd has the target open
  */
-type SnapshotReason = 'encrypted' | 'no-key' | 'no-snapshot' | 'etcd-runs';
+type SnapshotReason = 'encrypted' | 'no-key' | 'public-key' | 'no-snapshot' | 'etcd-runs';
 
 interface SnapshotErrorOptions extends ErrorOptions {
   readonly hint?: Advice;

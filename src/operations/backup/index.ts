@@ -16,3 +16,4 @@ export { KeyFile } from '../../offline/snapshot/source/packed/age.ts';
 export { parsePeriod, type Period, type Retention } from './retention.ts';
 export { PartFileError } from './part-file.ts';
 export { type BackupOptions, KeptBackupError, saveBackup, type SavedSnapshot } from './save.ts';
+export { isUnconfirmed } from './files.ts';

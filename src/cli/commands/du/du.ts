@@ -1,4 +1,4 @@
-import { etcdctl, prefixRange } from '../../../base/index.ts';
+import { equalBytes, etcdctl, prefixRange } from '../../../base/index.ts';
 import { createInspector } from '../../../operations/cluster/index.ts';
 import type { Selection } from '../../../operations/objects/index.ts';
 import { narrow } from '../../../operations/source/index.ts';
@@ -11,6 +11,7 @@ import {
   type Usage,
   usageInKeyOrder,
   type UsageOptions,
+  type UsageRow,
 } from '../../../operations/usage/index.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs } from '../../errors/errors.ts';
@@ -18,7 +19,7 @@ import { bool, int } from '../../flags/index.ts';
 import { progressBar } from '../../io/progress.ts';
 import { groupFlags, groupingOf } from '../../command-parts/key-reading.ts';
 import { withPast } from '../../command-parts/past-reading.ts';
-import { hintAtSnapshot, hintAtWildcard } from '../../command-parts/argument-hints.ts';
+import { hintAtNextLevel, hintAtSnapshot, hintAtWildcard } from '../../command-parts/argument-hints.ts';
 import { allowsStale, keyBytes } from '../../command-parts/ranges.ts';
 import { defineTwins, type Origin, readCluster, withKeySource } from '../../command-parts/twins.ts';
 import { printInBatches } from '../../command-parts/batches.ts';
@@ -44,6 +45,13 @@ const run = (context: Context, options: Options): Promise<void> =>
     (options.path === undefined ? printCluster : printSnapshot)(context, { ...options, filterOf }),
   );
 
+/** @param rows the rows without the total, which a single row only repeats */
+function hintAtOnlyFolder(context: Context, rows: readonly UsageRow[], { by, prefix, delimiter }: Options): void {
+  const name = by === 'prefix' && rows.length === 1 ? rows[0]?.name : undefined;
+  if (name !== undefined && name.length > prefix.length && equalBytes(name.subarray(-delimiter.length), delimiter))
+    hintAtNextLevel(context, name);
+}
+
 async function printSnapshot(context: Context, options: Options): Promise<void> {
   const { io, print, settings } = context;
   return withKeySource(context, { ...options, range: prefixRange(options.prefix) }, async (allKeys) => {
@@ -56,7 +64,10 @@ async function printSnapshot(context: Context, options: Options): Promise<void> 
     const rows = usageInKeyOrder(source, { ...options, depth: shared + options.depth });
     // Columns on a terminal are aligned like those of a table, which needs all rows.
     const format = isForPeople ? 'table' : settings.format;
-    await printInBatches(rows, format, (batch) => print.report(groupsReport(batch)));
+    await printInBatches(rows, format, (batch) => {
+      print.report(groupsReport(batch));
+      if (isForPeople) hintAtOnlyFolder(context, batch.slice(0, -1), options);
+    });
   });
 }
 
@@ -65,6 +76,7 @@ async function printCluster(context: Context, options: Options): Promise<void> {
   hintAtSnapshot(context, options.prefix, (file) => etcdctl`snapshot du ${file}`);
   const usage = await measureCluster(context, options);
   print.report(usageReport(usage));
+  hintAtOnlyFolder(context, usage.rows, options);
   if (usage.total?.keys === 0) hintAtWildcard(context, options.prefix);
   // The line about the database file is printed only on a terminal, because scripts expect the total in the last line.
   if (settings.format !== 'simple' || !io.stdout.isTty) return;

@@ -78,6 +78,7 @@ function editable(key: Uint8Array, kv: KeyValue | undefined): KeyValue {
   if (isApiServerObject(key, kv.value)) {
     throw commandError(`${name} is a Kubernetes object, which only the API server should write`, [
       hint`change it with kubectl edit`,
+      hint`if the API server is down, see "Restore the stored bytes" in the manual's docs/guides/kubernetes.md`,
     ]);
   }
   if (!isText(kv.value))

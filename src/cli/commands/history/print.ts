@@ -44,7 +44,9 @@ export async function printHistory(context: Context, options: Options & Origin):
   const events = decodeManagers
     ? found.events.map((event) => withManager(event, decodeManagers, options))
     : found.events;
-  const decodesObjects = values.form === 'auto' && (settings.format === 'yaml' || (isSimple && isDiff));
+  const isReadByPerson = isPersonAtShell(context.io) && context.io.stdout.isTty && !settings.hex;
+  const decodesObjects =
+    values.form === 'auto' && (settings.format === 'yaml' || (isSimple && (isDiff || isReadByPerson)));
   const isDecoded = values.form === 'decoded' || (decodesObjects && hasObjects(events));
   const decode = isDecoded
     ? await decoderOf(isSimple ? 'decoded' : values.form, pairsOf(events), encryption)

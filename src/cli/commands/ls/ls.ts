@@ -1,12 +1,11 @@
-import { etcdctl, hint, prefixRange, shellWord } from '../../../base/index.ts';
-import { hintAtSnapshot, hintAtWildcard } from '../../command-parts/argument-hints.ts';
+import { etcdctl, prefixRange } from '../../../base/index.ts';
+import { hintAtNextLevel, hintAtSnapshot, hintAtWildcard } from '../../command-parts/argument-hints.ts';
 import type { ListEntry } from '../../../operations/list/index.ts';
 import type { KeySource, ListRequest } from '../../../operations/source/index.ts';
 import { globFlag, hintAtGlobSyntax, loadGlob, patternOf } from '../../command-parts/glob.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs } from '../../errors/errors.ts';
 import { bool, uint } from '../../flags/index.ts';
-import { isPersonAtShell } from '../../io/audience.ts';
 import { groupFlags, groupingOf } from '../../command-parts/key-reading.ts';
 import { allowsStale, keyBytes } from '../../command-parts/ranges.ts';
 import { defineTwins, type Origin, withKeySource, withListPrinter } from '../../command-parts/twins.ts';
@@ -35,12 +34,6 @@ async function* matchesIn(source: KeySource, pattern: string): AsyncGenerator<Li
     yield { name: Buffer.from(key), isPrefix: false, keys: 1, modRevision };
 }
 
-/** Tells a person how to look into the only folder. The prefix `/registry` selects the folder `/registry/`, not its entries. */
-function hintAtNextLevel(context: Context, { name, isPrefix }: ListEntry, { tree, by }: Options): void {
-  if (isPrefix && !tree && by === 'prefix' && isPersonAtShell(context.io))
-    context.report(hint`to list the entries of this folder, use ${shellWord(name)}`);
-}
-
 async function run(context: Context, options: Options & Origin): Promise<void> {
   const { format } = context.settings;
   const { pattern } = options;
@@ -60,7 +53,7 @@ async function run(context: Context, options: Options & Origin): Promise<void> {
   );
   if (count === 0 && pattern !== undefined) hintAtGlobSyntax(context);
   if (count === 0 && options.path === undefined && pattern === undefined) hintAtWildcard(context, options.prefix, 'ls');
-  if (count === 1 && first !== undefined) hintAtNextLevel(context, first, options);
+  if (count === 1 && first?.isPrefix && !options.tree && options.by === 'prefix') hintAtNextLevel(context, first.name);
 }
 
 const grouping = `Keys that contain another delimiter after the prefix are grouped

@@ -32,12 +32,15 @@ function explainSide({ side, cause: error }: SideError, forDestination: (text: A
   return error.with({ explanations: [{ cause: `the error comes from the ${side}` }, ...explanations], cause: error });
 }
 
-const renamedFlags = /--(cert|key|cacert|user|password|insecure-transport)\b(?: \(ETCDCTL_[A-Z_]+\))?/g;
-const endpointsFlag = /--endpoints(?: \(ETCDCTL_ENDPOINTS\))?/g;
+const renamedFlags = /--(cert|key|cacert|user|password|insecure-transport)(?![\w-])/g;
+const sourceVariables = / \(ETCDCTL_(CERT|KEY|CACERT|USER|PASSWORD|ENDPOINTS)\b[^)]*\)/g;
 
 /** Replaces flag names in the client's messages with the names of the destination's flags. */
 const inDestinationFlags = (text: string): string =>
-  text.replaceAll(renamedFlags, '--dest-$1').replaceAll(endpointsFlag, 'the destination argument');
+  text
+    .replaceAll(sourceVariables, '')
+    .replaceAll(renamedFlags, '--dest-$1')
+    .replaceAll('--endpoints', 'the destination argument');
 
 /**
  * Returns a function that rewrites the destination client's messages, so that their suggested commands target the

@@ -7,7 +7,7 @@ import { type JsonColumn, type Report, rowShape, tableOf, type View, writeFields
 import { jsonObject } from '../../printers/shapes/struct.ts';
 import { backupCheckMetrics } from './verify-metrics.ts';
 import type { BackupCheckJson, BackupJson } from '../../printers/documents/snapshots.ts';
-import { fileLines } from './file-rows.ts';
+import { fileLines, markedState } from './file-rows.ts';
 
 const AGE_UNITS = [
   ['d', DAY_MS],
@@ -24,7 +24,10 @@ export function shortAge(ageMs: number): string {
 export const fileText = ({ path, entry }: CheckedBackup): string =>
   printable(rawTextBytes(entry === undefined ? path : `${path} (${entry})`));
 
-const stateText = ({ state, detail }: CheckedBackup): string => printable(detail ? `${state}: ${detail}` : state);
+function stateText(backup: CheckedBackup, view: View): string {
+  const state = markedState(backup.state, backup, view);
+  return printable(backup.detail ? `${state}: ${backup.detail}` : state);
+}
 
 const sourceText = ({ timeFrom, copyOf }: CheckedBackup): string =>
   copyOf === undefined ? timeFrom : printable(`${timeFrom} of ${basename(copyOf)}`);

@@ -23,8 +23,13 @@ export function retentionOf(values: FlagValues<typeof keepFlags>): Retention {
 function periodOf(text: string): Period {
   const period = parsePeriod(text);
   if (period !== undefined) return period;
-  const count = Number(/(\d+)m/.exec(text)?.[1]);
-  const spellings = hint`m means months in restic, and minutes in our other flags. For months, write ${count * 31}d. For minutes, write ${Math.ceil(count / 60)}h`;
+  const count = (unit: string): number => Number(new RegExp(`(\\d+)${unit}`).exec(text)?.[1] ?? 0);
+  const plus = (days: number, hours: number): string =>
+    Object.entries({ y: count('y'), d: count('d') + days, h: count('h') + hours })
+      .map(([unit, amount]) => (amount > 0 ? amount + unit : ''))
+      .join('');
+  const spellings = hint`m means months in restic, and minutes in our other flags. For months, write ${plus(count('m') * 31, 0)}. For minutes, write ${plus(0, Math.ceil(count('m') / 60))}`;
   const problem = `invalid --keep-within ${printable(text)}: give years, days and hours, in that order, as in 1y, 30d or 2d12h`;
-  throw badArgs(problem, count > 0 ? [spellings] : []);
+  // With another unit or a fraction, the hint would name a shorter period.
+  throw badArgs(problem, count('m') > 0 && /^(\d+[ymdh])+$/.test(text) ? [spellings] : []);
 }

@@ -2,7 +2,8 @@ import { basename } from 'node:path';
 import { nodeFiles } from '../../../base/files/node-files.ts';
 import { etcdutl, formatSize, printable, type ShellCommand, systemClock, warning } from '../../../base/index.ts';
 import { BackupError, type KeptSnapshot, listBackups, type Retention } from '../../../operations/backup/index.ts';
-import type { Report } from '../../printers/report.ts';
+import type { Report, View } from '../../printers/report.ts';
+import type { Listing } from '../../printers/table/draw.ts';
 import { jsonObject, type Struct } from '../../printers/shapes/struct.ts';
 import { temporarySpace } from '../../io/spooled-output.ts';
 import { defineCommand } from '../../program/command.ts';
@@ -16,26 +17,26 @@ import { runBackupCheck } from '../../command-parts/backup-folder.ts';
 import { orInterrupted } from '../../command-parts/interruptible.ts';
 import type { ListedSnapshot, SnapshotListJson } from '../../printers/documents/snapshots.ts';
 import { identityFlag } from '../../command-parts/lock-flags.ts';
-import { fileLines } from './file-rows.ts';
+import { fileLines, markedState } from './file-rows.ts';
 import { keepFlags, retentionOf } from './keep-flags.ts';
 
 function backupsReport(list: readonly KeptSnapshot[]): Report {
-  const table = {
+  const table = (view: View): Listing => ({
     head: ['AGE', 'SIZE', 'REVISION', 'STATE', ...(list[0]?.keptBy ? ['KEPT BY'] : []), 'FILE'],
     rows: list.map(({ path, ageMs, size, revision, problem, keptBy }) => [
       shortAge(ageMs),
       formatSize(size),
       String(revision),
-      problem || 'sound',
+      markedState(problem || 'sound', { path }, view),
       ...(keptBy ? [keptBy.join('+') || 'would be removed'] : []),
       path,
     ]),
     texts: [],
-  };
+  });
   return {
-    lines: (view) => fileLines(table, view),
+    lines: (view) => fileLines(table(view), view),
     shape: () => jsonObject<SnapshotListJson>({ snapshots: list.map(backupShape) }),
-    table: () => table,
+    table,
   };
 }
 

@@ -17,7 +17,12 @@ import { progressBar } from '../../io/progress.ts';
 import { bool, duration, type FlagSpec } from '../../flags/index.ts';
 import { pipeAt } from '../../process/pipes.ts';
 import { backupCheckReport } from './backup-check.ts';
-import { type BackupCheckOptions, isBackupFolder, runBackupCheck } from '../../command-parts/backup-folder.ts';
+import {
+  type BackupCheckOptions,
+  isBackupFolder,
+  runBackupCheck,
+  takesIdentity,
+} from '../../command-parts/backup-folder.ts';
 import { identityFlag, lockFlags } from '../../command-parts/lock-flags.ts';
 import { hintsFor, isStored, type SourceOptions, withSource } from '../../command-parts/snapshot-source.ts';
 import { type BackupFigures, verificationMetrics, verifyMetricsSpec } from './verify-metrics.ts';
@@ -96,7 +101,8 @@ async function verifyBackups(context: Context, options: BackupCheckOptions): Pro
   const isEncrypted =
     !options.acceptEncrypted && check.backups.some((backup) => 'isEncrypted' in backup && backup.isEncrypted);
   const hints = [
-    hint`for files of age, give their keys with --identity=FILE. Decrypt or unpack any other backup, and pipe it into: ${etcdutl`snapshot verify -`}`,
+    ...(check.backups.some(takesIdentity) ? [hint`for files of age, give their keys with --identity=FILE`] : []),
+    hint`to check a backup that could not be opened, decrypt or unpack it, and pipe it into: ${etcdutl`snapshot verify -`}`,
     ...(isEncrypted ? [hint`to check only the age and size of encrypted backups, add --accept-encrypted`] : []),
   ];
   throw commandError(printable(check.problems.map(({ message }) => message).join('; ')), isUnchecked ? hints : []);

@@ -13,19 +13,24 @@ type Methods =
   | 'moveLeader'
   | 'alarm';
 
-const urlLines = (list = ''): string => printable(list).replaceAll(/:\/\/|,/g, '$&\n');
+const urlLines = (label: string, list = ''): string[] =>
+  list === '' ? [] : list.split(',').map((url) => `${label.padEnd('client'.length)} ${printable(url)}`);
 
-/** To fit one table, the usual status and role are left empty, and a URL is broken first after its scheme. */
+/** To fit one table, the usual status and role are left empty, and all URLs share a column. */
 function memberListing({ head, rows }: Rows): Listing {
-  const narrow = rows.map(([id = '', status = '', name = '', peers, clients, isLearner]) => [
-    id,
-    status === 'started' ? '' : status,
-    name,
-    urlLines(peers),
-    urlLines(clients),
-    isLearner === 'true' ? isLearner : '',
-  ]);
-  return { head, rows, narrow: { head, rows: narrow, texts: ['PEER ADDRS', 'CLIENT ADDRS'] } };
+  const narrow = {
+    head: ['ID', 'STATUS', 'NAME', 'ADDRS', 'IS LEARNER'],
+    rows: rows.map(([id = '', status = '', name = '', peers, clients, isLearner]) => [
+      id,
+      status === 'started' ? '' : status,
+      name,
+      [...urlLines('peer', peers), ...urlLines('client', clients)].join('\n'),
+      isLearner === 'true' ? isLearner : '',
+    ]),
+    texts: ['ADDRS'],
+    urls: ['ADDRS'],
+  };
+  return { head, rows, narrow, urls: ['PEER ADDRS', 'CLIENT ADDRS'] };
 }
 
 export function clusterTables(show: Show): Pick<Printer, Methods> {

@@ -21,6 +21,8 @@ export interface Listing<Text extends Cell = string> {
   readonly rows: Iterable<readonly Text[]>;
   /** The titles of the columns that hold keys or values. Those columns are left-aligned and keep their spaces. */
   readonly texts?: readonly string[];
+  /** The titles of the columns that hold URLs. A URL is not wrapped, so that it can be copied. */
+  readonly urls?: readonly string[];
   /** If the table would be split, a person at a shell gets this listing in one table, without its empty columns. */
   readonly narrow?: Listing<Text>;
 }
@@ -46,17 +48,17 @@ export function* draw(listing: Listing<Cell>, columns = Infinity, isAtShell?: ()
     yield* drawBlock(tighten(block, widths, head, clean), head, clean, isText);
 }
 
-function prepare({ head, rows, texts = [] }: Listing<Cell>) {
+function prepare({ head, rows, texts = [], urls = [] }: Listing<Cell>) {
   const isText = head.map((title) => texts.includes(title));
   const clean = {
     *[Symbol.iterator]() {
       for (const row of rows) yield row.map((cell, column) => (isText[column] === true ? cell : tidy(textOf(cell))));
     },
   };
-  return { head, clean, isText, widths: measure(head, clean) };
+  return { head, clean, isText, widths: measure(head, clean, urls) };
 }
 
-function measure(head: readonly string[], rows: Rows): ColumnWidths[] {
+function measure(head: readonly string[], rows: Rows, urls: readonly string[]): ColumnWidths[] {
   const cells = head.map(() => 0);
   for (const row of rows) {
     row.forEach((cell, column) => {
@@ -68,8 +70,13 @@ function measure(head: readonly string[], rows: Rows): ColumnWidths[] {
     title: displayWidth(title),
     titleWord: Math.max(...title.split(' ').map(displayWidth)),
     cell: Math.min(cells[column] ?? 0, widestCell),
+    url: urls.includes(title) ? widestUrl(rows, column) : 0,
   }));
 }
+
+/** A list of URLs is wrapped after a comma, so the comma counts too. */
+const widestUrl = (rows: Rows, column: number): number =>
+  Math.max(0, ...[...rows].flatMap((row) => textOf(row[column]).split(/\s|(?<=,)/)).map(displayWidth));
 
 /**
  * Trims each line of a cell and replaces tabs with spaces, because the table adds its own padding. Other control

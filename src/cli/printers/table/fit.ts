@@ -5,6 +5,8 @@ export interface ColumnWidths {
   readonly titleWord: number;
   /** Width of the widest cell. */
   readonly cell: number;
+  /** Width of the longest URL that has to stay on one line. */
+  readonly url?: number;
 }
 
 /** Columns that are drawn next to each other. */
@@ -29,7 +31,7 @@ const idWidth = 16;
  * @param columns the maximum width of a block in characters, including its borders
  */
 export function fit(widths: readonly ColumnWidths[], columns: number): readonly Block[] {
-  const floors = widths.map(({ titleWord, cell }) => Math.max(titleWord, Math.min(cell, cellFloor)));
+  const floors = widths.map(({ titleWord, cell, url = 0 }) => Math.max(titleWord, url, Math.min(cell, cellFloor)));
   return split(floors, columns).map((members) => place(members, widths, floors, columns));
 }
 
@@ -40,8 +42,8 @@ export function fitWhole(
   columns: number,
 ): Block | undefined {
   const members = widths.flatMap(({ cell }, column) => (cell > 0 || column === 0 ? [column] : []));
-  const floors = widths.map(({ titleWord, cell }, column) =>
-    Math.max(titleWord, isText[column] || cell > idWidth ? Math.min(cell, narrowFloor) : cell),
+  const floors = widths.map(({ titleWord, cell, url = 0 }, column) =>
+    Math.max(titleWord, url, isText[column] || cell > idWidth ? Math.min(cell, narrowFloor) : cell),
   );
   const fits = blockWidth(members.map((column) => floors[column] ?? 0)) <= columns;
   // The titles wrap first, because the cells need the room.

@@ -1,11 +1,14 @@
 /** Jobs that users try as a command or a flag of their own, and how each job is done. docs/guides/keys.md has the recipes. */
 import { type Detail, hint, type Message } from '../../../base/advice/message.ts';
-import { chain } from '../../../base/advice/printed-chain.ts';
+import { chain, pipeline } from '../../../base/advice/printed-chain.ts';
 import { type Advice, etcdctl } from '../../../base/index.ts';
 import type { FlagSpecs } from '../../flags/index.ts';
 
 export const ttlOfKeyHint = (): Message =>
   hint`on a terminal, this shows the time that a key has left: ${etcdctl`get KEY -w table`}`;
+
+export const publicKeyHint = (): Message =>
+  hint`--encrypt needs the secret key. To encrypt with a public key alone, without the rotation: ${pipeline(etcdctl`snapshot save -`, 'age -r PUBLIC-KEY -o FILE')}`;
 
 /** The recipes by the words that users try. */
 const recipes = (): Readonly<Record<string, readonly Message[]>> => ({

@@ -78,6 +78,8 @@ interface Damaged extends Described, Without<'identity' | 'fingerprint'> {
 interface Unchecked extends Described, Without<'identity' | 'revision'> {
   readonly state: 'unchecked';
   readonly isEncrypted?: boolean;
+  /** Whether `--identity` can open the format. */
+  readonly takesIdentity?: boolean | undefined;
   /** Copies of the same encrypted file have the same fingerprint. */
   readonly fingerprint?: string | undefined;
 }
@@ -180,7 +182,7 @@ function describeEncrypted(name: string, head: Buffer, detail: string): Examined
   // A file without a header gets no fingerprint: its cipher may have no salt, so different snapshots could begin with
   // the same bytes.
   const fingerprint = formatOf(head) && createHash('sha256').update(head).digest('hex');
-  return { state: 'unchecked', detail, isEncrypted: true, fingerprint };
+  return { state: 'unchecked', detail, isEncrypted: true, takesIdentity: formatOf(head)?.takesIdentity, fingerprint };
 }
 
 /** @param source the content of a packed file, or the path of an unpacked file */

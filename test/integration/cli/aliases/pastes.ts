@@ -249,6 +249,18 @@ export const PASTES: readonly Paste[] = [
     },
   },
   {
+    title: 'the encryption with a public key',
+    expected: 'works',
+    behindExec: 'fails harmlessly',
+    async run(desk) {
+      const refusal = await desk.type(`etcdctl snapshot save --encrypt=age1${'q'.repeat(58)} backup.db`);
+      // The stand-in for age keeps the snapshot readable.
+      await desk.type(`age() { cat >"$4"; }; ${commandIn(refusal, /age -r/)}`);
+      const typed = await desk.type('{ etcdctl snapshot verify -; } <FILE');
+      return judge(typed, typed.text.includes('sound:'));
+    },
+  },
+  {
     title: 'the search in values',
     expected: 'works',
     async run(desk) {

@@ -86,7 +86,9 @@ it('failures with one cure share one fix, and take the room of the routine evide
 
 it('the last line has the mark of a warning that does not fit on the screen', async () => {
   const warning = { check: 'members', code: 'even-voters', level: 'warn', text: 'even' } as const;
-  expect(await screenWith([...failures(30), warning])).toMatch(/\nfix +renew them\nWARN +30 failures, 1 warning.*$/);
+  expect(await screenWith([...failures(30), warning])).toMatch(
+    /\nfix +renew them\nWARN +the warnings are not shown\n30 failures, 1 warning.*$/,
+  );
 });
 
 it("a user's text that looks like a command is wrapped as text", () => {

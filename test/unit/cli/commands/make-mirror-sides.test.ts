@@ -46,6 +46,13 @@ describe('failures', () => {
     expect(await mirror([], clusters)).toMatchObject({ code: 1, out: '', err: `Error: ${err}` });
   });
 
+  it("a hint for the destination names none of the source's variables", async () => {
+    const hint = 'give --cert=FILE and --key=FILE (ETCDCTL_CERT, ETCDCTL_KEY), or check its --cert-file';
+    const put = new ClientError('rpc', 'refused', { explanations: [{ cause: 'a cause', hint }] });
+    const { err } = await mirror([], { from: source({ range: one }), to: fakeClient({ kv: { txn: {}, put } }) });
+    expect(err).toContain('hint: give --dest-cert=FILE and --dest-key=FILE, or check its --cert-file\n');
+  });
+
   it('make-mirror says how many keys it has copied if it fails during the first copy', async () => {
     const from = source({ range: { header, kvs: [pair('a', '1'), pair('b', '2')], count: 2n } });
     const to = fakeClient({ kv: { txn: {}, put: ({ key }) => (text(key) === 'b' ? denied : {}) } });

@@ -61,7 +61,12 @@ describe('a connection that cannot be made', () => {
       /--keepalive-timeout=DURATION \(ETCDCTL_KEEPALIVE_TIMEOUT\)/,
     ],
     ['tls', 'ALPN_REFUSED', /does not offer HTTP\/2/, /--endpoints/],
-    ['tls', 'CLOSED', /hung up during the TLS handshake: it probably speaks plaintext/, /http:\/\/.*drop --cacert/],
+    [
+      'tls',
+      'CLOSED',
+      /hung up during the TLS handshake: it probably speaks plaintext/,
+      /^use http:\/\/ in --endpoints; behind/,
+    ],
     ['tls', 'ECONNRESET', /probably speaks plaintext/, /http:\/\/.*balancer, check that etcd is running/],
     ['tls', 'ERR_SSL_WRONG_VERSION_NUMBER', /the server answered in plaintext/, /http:\/\//],
     ['tls', 'ERR_SSL_PACKET_LENGTH_TOO_LONG', /the server answered in plaintext/, /http:\/\//],

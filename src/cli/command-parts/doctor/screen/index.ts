@@ -207,12 +207,13 @@ export function screenLines(report: DoctorReport, { columns = 0, paint }: View, 
   ];
   const more = conclusionOf(report)?.nextStep?.isWholeFix === false ? 'other fixes' : 'all';
   const ending = [counts, !showsAll && `--verbose shows ${more}`].filter(Boolean).join('; ');
+  // Before a count of failures, WARN would be read as the verdict, so that mark then gets a row of its own.
+  const endingRows = (label: string): Row[] =>
+    label === MARKS.warn && marksOf(report).includes(MARKS.fail)
+      ? [...rowIf(label, 'the warnings are not shown', NEED.always), ...rowIf('', ending, NEED.always)]
+      : rowIf(label, ending || (label && verdict), NEED.always);
   const endingWith = (label: string) =>
-    layOut(
-      [...rows, ...rowIf(label, ending || (label && verdict), NEED.always)],
-      columns,
-      showsAll || listsCertificates ? undefined : HEIGHT - linesAfter,
-    );
+    layOut([...rows, ...endingRows(label)], columns, showsAll || listsCertificates ? undefined : HEIGHT - linesAfter);
   const plain = endingWith('');
   // If no finding of a level is shown, the last line carries its mark, so that a script still finds it.
   const missing = marksOf(report).filter((mark) => !plain.labels.includes(mark));

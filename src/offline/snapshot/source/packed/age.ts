@@ -24,7 +24,6 @@ const OTHER_KEYS = [
   [/^(age-encryption\.org|-----BEGIN AGE ENCRYPTED)/, 'is protected by a passphrase, which is not supported'],
   [/^(-----BEGIN .*PRIVATE KEY|ssh-)/, 'has an SSH key, which is not supported'],
   [/^AGE-PLUGIN-/, "has a plugin's key, which is not supported"],
-  [/^age1/, 'has a public key, but a backup is read back with its secret key'],
 ] as const;
 
 const unopened = (message: string, hint: string): SnapshotError =>
@@ -32,7 +31,7 @@ const unopened = (message: string, hint: string): SnapshotError =>
 
 /** Whether a file could not be decrypted for lack of a key. Such a file is not known to be damaged. */
 export const lacksKey = (error: unknown): error is SnapshotError =>
-  error instanceof SnapshotError && error.reason === 'no-key';
+  error instanceof SnapshotError && (error.reason === 'no-key' || error.reason === 'public-key');
 
 /** The file of `--identity`. It is read once, when a key is first needed. No error repeats its content. */
 export class KeyFile {
@@ -119,11 +118,9 @@ const damaged = (problem: string): SnapshotError =>
 
 async function keysIn(path: string): Promise<readonly string[]> {
   const { identityToRecipient } = await loadAge();
-  const refusal = (problem: string): SnapshotError =>
-    unopened(
-      `the key file ${printable(path)} ${problem}`,
-      'give --identity=FILE with a file that age-keygen has written',
-    );
+  const hint = 'give --identity=FILE with a file that age-keygen has written';
+  const refusal = (problem: string, reason: SnapshotError['reason'] = 'no-key'): SnapshotError =>
+    new SnapshotError('packed', `the key file ${printable(path)} ${problem}`, { hint, reason });
   let text: string;
   try {
     const bytes = readLimitedFile(path, inputLimits.configFile);
@@ -136,8 +133,13 @@ async function keysIn(path: string): Promise<readonly string[]> {
   }
   const lines = text.split(/\r\n?|\n/).map((line) => line.trim());
   const keys = lines.filter((line) => line !== '' && !line.startsWith('#'));
-  if (keys.length === 0) throw refusal('has no key');
+  if (keys.length === 0)
+    throw refusal(
+      text.includes('AGE-SECRET-KEY-') ? 'has its key inside a comment: its line breaks may be lost' : 'has no key',
+    );
   for (const key of keys) {
+    if (key.startsWith('age1'))
+      throw refusal('has a public key, but a backup is read back with its secret key', 'public-key');
     const other = OTHER_KEYS.find(([start]) => start.test(key))?.[1];
     if (other !== undefined) throw refusal(other);
     if (!(await identityToRecipient(key).catch(() => undefined)))

@@ -59,7 +59,7 @@ const FORMATS: readonly (readonly [pattern: string, Format])[] = [
     hex('age-encryption.org/'),
     { ...AGE, takesIdentity: true, note: 'or give a snapshot command its key with --identity=FILE' },
   ],
-  [hex('-----BEGIN AGE ENCRYPTED FILE'), AGE],
+  [hex('-----BEGIN AGE ENCRYPTED FILE'), { ...AGE, name: 'encrypted with age -a, which --identity cannot open' }],
   [hex('-----BEGIN PGP MESSAGE'), PGP],
   // An OpenPGP file starts with a session key packet, for a public key or a passphrase. The pattern matches that
   // packet's tag, length and version.

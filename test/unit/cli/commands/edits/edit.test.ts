@@ -297,7 +297,7 @@ describe('the editor', () => {
 describe('a value that is refused', () => {
   const binary = `Error: the value of k is binary, and an editor could damage it\n${byHand}`;
   const object = (key: string) =>
-    `Error: ${key} is a Kubernetes object, which only the API server should write\n  hint: change it with kubectl edit\n`;
+    `Error: ${key} is a Kubernetes object, which only the API server should write\n  hint: change it with kubectl edit\n  hint: if the API server is down, see "Restore the stored bytes" in the manual's docs/guides/kubernetes.md\n`;
 
   it.each([
     ['k', bytes('a\0b'), binary],

@@ -55,7 +55,8 @@ describe('a person at a shell', () => {
   });
 
   it.each([
-    [['k8s\0a'], '', 'hint: add --decode to read Kubernetes objects as YAML\n'],
+    [['k8s\0a'], '', ''],
+    [['k8s\0a'], ' -w table', 'hint: add --decode to read Kubernetes objects as YAML\n'],
     [['k8s\0a'], ' --keys-only', ''],
     [['k8s\0a'], ' --decode=false', ''],
     [['{"a":1}', '{"a":2}'], ' --diff', 'hint: add --decode to compare JSON field by field\n'],

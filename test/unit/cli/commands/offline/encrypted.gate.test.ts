@@ -145,6 +145,7 @@ it('a folder whose newest backup the key does not open fails the check, but is n
 });
 
 it.each([
+  ['--keep-within=1y6m2d', /For months, write 1y188d. For minutes, write 1y2d1h/],
   ['--keep-within=6m', /For months, write 186d. For minutes, write 1h/],
   ['--keep-within=2w', /give years, days and hours/],
 ])('snapshot list refuses %s', async (flag, cause) => {

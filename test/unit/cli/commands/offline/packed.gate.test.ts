@@ -19,7 +19,11 @@ const hex = (text: string): Buffer => begins(Buffer.from(text, 'hex'));
 const WRAPPED: Readonly<Record<string, readonly [bytes: Buffer, what: string, command: string]>> = {
   base64: [Buffer.from(snapshot.toString('base64')), 'encoded with base64', 'base64 -d <'],
   age: [begins('age-encryption.org/v1\n'), 'encrypted with age', 'age -d -i KEY-FILE'],
-  'armored age': [begins('-----BEGIN AGE ENCRYPTED FILE-----\n'), 'encrypted with age', 'age -d -i KEY-FILE'],
+  'armored age': [
+    begins('-----BEGIN AGE ENCRYPTED FILE-----\n'),
+    'encrypted with age -a, which --identity cannot open',
+    'age -d -i KEY-FILE',
+  ],
   gpg: [hex('85018c03'), 'encrypted with OpenPGP', 'gpg -d'],
   'symmetric gpg': [hex('8c0d0409'), 'encrypted with OpenPGP', 'gpg -d'],
   enc: [begins('Salted__'), 'encrypted with openssl', 'openssl enc -d OPTIONS -in'],

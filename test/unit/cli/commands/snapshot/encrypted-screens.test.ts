@@ -1,5 +1,5 @@
 /** What a person sees of encrypted backups. */
-import { writeFileSync } from 'node:fs';
+import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
 import { encrypted, newKey } from '../../../../support/age.ts';
@@ -48,16 +48,61 @@ it('the flags that the refusal of a plain backup suggests continue the series of
   expect(await save('a=1 a=2', [...plain, ...flags])).toMatchObject({ code: 0, err: '' });
 });
 
-it.each(['list', 'list --keep-daily=7', 'verify'])('the rows of snapshot %s fit 80 columns', async (line) => {
-  await save('a=1', rotated());
-  const { code, out } = await runOffline(
-    'etcdutl',
-    ['snapshot', ...line.split(' '), directory, `--identity=${key}`],
-    AT_SHELL,
-  );
-  const [heading, ...rows] = out.trimEnd().split('\n');
-  expect([code, heading?.startsWith(directory), rows.length >= 2]).toEqual([0, true, true]);
-  expect(rows.filter(({ length }) => length > 80)).toEqual([]);
+it.each(['list', 'list --keep-daily=7', 'verify'])(
+  'snapshot %s shows whole paths, beside rows that fit 80 columns',
+  async (line) => {
+    const path = (await save('a=1', rotated())).out.trim();
+    const { code, out } = await runOffline(
+      'etcdutl',
+      ['snapshot', ...line.split(' '), directory, `--identity=${key}`],
+      AT_SHELL,
+    );
+    const [heading, row, file] = out.split('\n');
+    expect([code, row, file]).toEqual([0, expect.stringContaining('sound'), `  ${path}`]);
+    expect(Math.max(heading!.length, row!.length)).toBeLessThanOrEqual(80);
+  },
+);
+
+it.each(['list', 'verify'])(
+  'snapshot %s marks an unconfirmed backup in its state, but only on a terminal',
+  async (name) => {
+    const path = (await save('a=1', [`--dir=${directory}`])).out.trim();
+    renameSync(path, path.replace('.db', '-unconfirmed.db'));
+    const words = ['snapshot', name, directory];
+    expect((await runOffline('etcdutl', words, AT_SHELL)).out).toContain('sound, unconfirmed');
+    expect((await runOffline('etcdutl', words)).out).toContain(`sound, ${directory}`);
+  },
+);
+
+it('a key file that has lost its line breaks is refused with that cause', async () => {
+  const flat = join(directory, 'flat.key');
+  writeFileSync(flat, `# created: 2027-01-01 ${secret}`);
+  const { err } = await save('a=1', [join(directory, 'x.age'), '--encrypt', `--identity=${flat}`]);
+  expect(err).toContain('its line breaks may be lost');
+  expect(err).not.toContain(secret.trim());
+});
+
+it('a public key for --encrypt gets the cause and the line with age -r, wherever it is given', async () => {
+  const publicKey = `age1${'q'.repeat(58)}`;
+  const file = join(directory, 'public.key');
+  writeFileSync(file, publicKey);
+  for (const [code, ...flags] of [
+    [5, '--encrypt', `--identity=${file}`],
+    [5, '--encrypt', `--identity=${publicKey}`],
+    [128, '--encrypt', publicKey],
+    [1, `--encrypt=${publicKey}`],
+  ] as const) {
+    const err = expect.stringMatching(/secret key[^]*snapshot save - .*\| age -r /);
+    expect(await save('a=1', [join(directory, 'x.age'), ...flags])).toMatchObject({ code, err });
+  }
+});
+
+it.each(['verify', 'status'])('snapshot %s does not ask for a key that cannot open an armored file', async (name) => {
+  const armored = `-----BEGIN AGE ENCRYPTED FILE-----\n${'QUFB'.repeat(1000)}\n-----END AGE ENCRYPTED FILE-----\n`;
+  writeFileSync(join(directory, 'etcd.db.age'), armored);
+  const { out, err } = await runOffline('etcdutl', ['snapshot', name, directory]);
+  expect(out + err).toContain('age -a, which --identity cannot open');
+  expect(err).not.toContain('--identity=FILE');
 });
 
 it.each([
@@ -76,8 +121,4 @@ it('a printed command that reads the snapshot repeats --identity', async () => {
   const readers = printedCommands(err).filter((command) => / (snapshot|salvage) /.test(command));
   expect(readers).not.toEqual([]);
   for (const command of readers) expect(command).toContain('--identity=');
-});
-
-it('help backup points to snapshot save', async () => {
-  expect((await runOffline('etcdctl', ['help', 'backup'])).out).toContain('help snapshot save');
 });
