@@ -16,8 +16,8 @@ import { askedFormat, type CommandLine, type Start } from './invocation.ts';
 import { argumentCount } from './mistakes.ts';
 import type { TreeCommand } from './program.ts';
 import { reportError } from './report-error.ts';
-import { publicKeyHint, wordFlagHint } from './help/recipes.ts';
-import { withUsageHint } from './help/usage-hint.ts';
+import { publicKeyHint } from './help/recipes.ts';
+import { withUsageHint, WORD_HINT } from './help/usage-hint.ts';
 
 /**
  * @param hasOptions whether the command has accepted its arguments
@@ -52,11 +52,9 @@ function withMetricsHint(line: CommandLine, error: unknown): unknown {
 }
 
 /** `grep -w WORD` takes the word as the format. It then fails for that format, or for the lack of a pattern. */
-function withWordHint({ command, typed }: CommandLine, error: unknown): unknown {
-  const hints = wordFlagHint(command.flags);
+function withWordHint({ selected, typed }: CommandLine, error: unknown): unknown {
   const isFormat = !typed.has('writeOut') || formats.some((format) => format === typed.get('writeOut'));
-  if (hints.length === 0 || isFormat || !(error instanceof CliError)) return error;
-  return withDetails(error, [...error.details, ...hints]);
+  return selected.node.name !== 'grep' || isFormat ? error : withDetails(error, [...detailsOf(error), WORD_HINT]);
 }
 
 /** @param selected the last command that was selected */

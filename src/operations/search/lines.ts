@@ -3,44 +3,46 @@ import { latin1, utf8DecodeStrict } from '../../base/index.ts';
 import { isObject } from '../../base/is-object.ts';
 import type { JsonObject, JsonValue } from '../../base/text/parse-json.ts';
 
-/** A whole value, or one field of a Kubernetes object. It may have several lines. */
+/** A whole value, or one field of a Kubernetes object. */
 export interface Passage {
   /** The path of the field, such as `spec.containers[0].image`. */
   readonly field?: string | undefined;
-  readonly text: string;
-  /** Whether the passage is not UTF-8. Each character of `text` then stands for one byte. */
+  readonly lines: readonly string[];
+  /** Whether each character of the lines stands for one byte. */
   readonly isBytes?: boolean;
+  /** Whether the lines must not be shown, because they are binary or secret. */
+  readonly isHidden: boolean;
 }
 
-export function passageOf(bytes: Uint8Array, field?: string): Passage {
+export const rawPassage = (bytes: Uint8Array): Passage => ({ lines: [latin1(bytes)], isBytes: true, isHidden: true });
+
+/** As in a file, a final newline begins no further line. */
+const linesOf = (text: string): string[] => (text.includes('\n') ? text.replace(/\n$/, '').split('\n') : [text]);
+
+/** An empty value has no line, but an empty field has one. */
+export function passageOf(bytes: Uint8Array, isSecret: boolean, field?: string): Passage {
   const text = utf8DecodeStrict(bytes);
-  return text === undefined ? { field, text: latin1(bytes), isBytes: true } : { field, text };
+  const lines = text === '' && field === undefined ? [] : linesOf(text ?? latin1(bytes));
+  return { field, lines, isBytes: text === undefined, isHidden: isSecret || text === undefined || text.includes('\0') };
 }
-
-/** As in a file, a final newline begins no further line. An empty value has no line, but an empty field has one. */
-export function linesOf({ field, text }: Passage): string[] {
-  if (!text.includes('\n')) return text === '' && field === undefined ? [] : [text];
-  return (text.endsWith('\n') ? text.slice(0, -1) : text).split('\n');
-}
-
-export const isSecret = (object: JsonObject): boolean => object['kind'] === 'Secret';
 
 /** Returns a passage for each scalar, empty list and empty map of an object. The `data` of a Secret is decoded. */
 export function fieldsOf(object: JsonObject): Passage[] {
   const passages: Passage[] = [];
-  const hasBase64 = isSecret(object) && object['apiVersion'] === 'v1';
+  const isHidden = object['kind'] === 'Secret';
+  const hasBase64 = isHidden && object['apiVersion'] === 'v1';
   function add(field: string, value: JsonValue): void {
     if (Array.isArray(value)) {
-      if (value.length === 0) passages.push({ field, text: '[]' });
+      if (value.length === 0) add(field, '[]');
       value.forEach((item, index) => add(`${field}[${index}]`, item));
     } else if (isObject(value)) {
       const entries = Object.entries(value);
-      if (entries.length === 0) passages.push({ field, text: '{}' });
+      if (entries.length === 0) add(field, '{}');
       for (const [name, item] of entries) add(`${field}.${name}`, item);
-    } else if (hasBase64 && field.startsWith('data.') && typeof value === 'string') {
-      passages.push(passageOf(Buffer.from(value, 'base64'), field));
+    } else if (hasBase64 && field.startsWith('data.')) {
+      passages.push(passageOf(Buffer.from(String(value), 'base64'), true, field));
     } else {
-      passages.push({ field, text: String(value) });
+      passages.push({ field, lines: linesOf(String(value)), isHidden });
     }
   }
   for (const [name, value] of Object.entries(object)) add(name, value);

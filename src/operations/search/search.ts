@@ -1,4 +1,4 @@
-import { assert, type KeyRange, latin1 } from '../../base/index.ts';
+import { assert, type KeyRange } from '../../base/index.ts';
 import {
   type Decoder,
   decoderForAny,
@@ -8,9 +8,8 @@ import {
   isKubernetes,
   parseRegistryKey,
 } from '../../ecosystem/kubernetes/index.ts';
-import type { KeyValue } from '../../protocol/wire/index.ts';
-import { keyOf, type ScanSource } from '../source/index.ts';
-import { fieldsOf, isSecret, linesOf, type Passage, passageOf } from './lines.ts';
+import { keyOf, type ScannedKey, type ScanSource } from '../source/index.ts';
+import { fieldsOf, type Passage, passageOf, rawPassage } from './lines.ts';
 import type { Pattern } from './pattern.ts';
 
 export interface SearchOptions {
@@ -28,9 +27,9 @@ export interface SearchOptions {
 /** A matching line, as far as it may be shown. */
 export interface Match {
   /** Only in a Kubernetes object. */
-  readonly field: string | undefined;
+  readonly field?: string | undefined;
   /** A long line is cut around its match. Undefined in a Secret. */
-  readonly text: string | undefined;
+  readonly text?: string;
 }
 
 export interface SelectedKey {
@@ -39,80 +38,67 @@ export interface SelectedKey {
   readonly matches: readonly Match[];
 }
 
-type Entry = Pick<KeyValue, 'key' | 'value'>;
-
-/** Undefined if the value has no match. */
-type Outcome = readonly Match[] | undefined;
-
 const MAX_SHOWN_CHARACTERS = 160;
 const CHARACTERS_BEFORE_MATCH = 40;
 
 /** Yields the selected keys of each page, in key order. */
 export async function* searchKeys(source: ScanSource, options: SearchOptions): AsyncGenerator<SelectedKey[]> {
-  const { range, pattern, isRaw, selects, encryption } = options;
+  const { range, isRaw, selects, encryption } = options;
   let decode: Decoder | undefined;
   for await (const page of source.scan(range)) {
     const selected: SelectedKey[] = [];
     for (const scanned of page) {
       const value = scanned.value ?? scanned.peek?.().value;
       assert(value !== undefined, 'a scan has the values');
-      let outcome: Outcome | 'undecrypted';
-      if (isRaw) outcome = pattern.bytes.test(latin1(value)) ? [] : undefined;
-      else if (!isKubernetes(value)) outcome = searchPlain(scanned, value, options);
-      else outcome = searchObject({ key: scanned.key, value }, (decode ??= await decoderForAny(encryption)), options);
-      if (outcome === 'undecrypted' || (outcome === undefined) !== (selects === 'others')) continue;
-      selected.push({ key: Buffer.from(scanned.key), matches: outcome ?? [] });
+      const passages =
+        !isRaw && isKubernetes(value)
+          ? objectPassages(scanned.key, value, (decode ??= await decoderForAny(encryption)), options)
+          : [isRaw ? rawPassage(value) : passageOf(value, false)];
+      if (passages === undefined) continue;
+      const matches = matchesIn(passages, options);
+      const isSelected = selects === 'others' ? matches.length === 0 : matches.length > 0;
+      if (isSelected) selected.push({ key: Buffer.from(scanned.key), matches: shown(scanned, matches) });
     }
     if (selected.length > 0) yield selected;
   }
 }
 
-/** Searches a value that is no Kubernetes object. It may still be a damaged Secret. */
-function searchPlain(entry: Pick<Entry, 'key'>, value: Uint8Array, options: SearchOptions): Outcome {
-  const passage = passageOf(value);
-  const matches = searchPassages([passage], true, options);
-  if (matches === undefined) return undefined;
-  const isBinary = passage.isBytes === true || passage.text.includes('\0');
-  return isBinary || isKeyOfSecret(entry) ? [] : matches;
+/** Returns undefined if the value cannot be decrypted. */
+function objectPassages(
+  key: Buffer,
+  value: Uint8Array,
+  decode: Decoder,
+  options: SearchOptions,
+): Passage[] | undefined {
+  const decoded = decode({ key, value });
+  if (decoded.type === 'encrypted') return void options.onUndecrypted(key, decoded.reason);
+  const fields = decoded.type === 'kubernetes' ? fieldsOf(decoded.value) : [];
+  if (decoded.type === 'kubernetes' && decoded.notice === undefined) return fields;
+  // The decoder does not know the format, the kind or some fields. The bytes still have their text.
+  const plain = decryptValue(key, value, options.encryption ?? { keys: [] }).value ?? value;
+  return [...fields, passageOf(plain, encryptedBy(value) !== undefined)];
 }
 
-function searchObject(entry: Entry, decode: Decoder, options: SearchOptions): Outcome | 'undecrypted' {
-  const decoded = decode(entry);
-  if (decoded.type === 'encrypted') {
-    options.onUndecrypted(entry.key, decoded.reason);
-    return 'undecrypted';
-  }
-  if (decoded.type === 'kubernetes') {
-    const matches = searchPassages(fieldsOf(decoded.value), !isSecret(decoded.value) && !isKeyOfSecret(entry), options);
-    // With a notice, the decoder has left out fields or a kind that it does not know. The bytes still have their text.
-    if (matches !== undefined || decoded.notice === undefined) return matches;
-  }
-  const plain = decryptValue(entry.key, entry.value, options.encryption ?? { keys: [] }).value ?? entry.value;
-  const matches = searchPlain(entry, plain, options);
-  return matches && encryptedBy(entry.value) !== undefined ? [] : matches;
-}
-
-const isKeyOfSecret = (entry: Pick<Entry, 'key'>): boolean => parseRegistryKey(keyOf(entry))?.kind === 'secrets';
-
-function searchPassages(
-  passages: readonly Passage[],
-  showsText: boolean,
-  { pattern, selects }: SearchOptions,
-): Outcome {
-  let matches: Match[] | undefined;
-  for (const passage of passages) {
-    const { field, isBytes = false } = passage;
-    const expression = isBytes ? pattern.bytes : pattern.text;
+/** If no lines are asked for, the search ends at the first match. */
+function matchesIn(passages: readonly Passage[], { pattern, selects }: SearchOptions): Match[] {
+  const matches: Match[] = [];
+  for (const { field, lines, isBytes, isHidden } of passages) {
     const label = field === undefined ? '' : `${field}: `;
-    for (const line of linesOf(passage)) {
-      if (!expression.test(label + line)) continue;
-      if (selects !== 'lines') return [];
-      const isShown = showsText && !isBytes;
-      (matches ??= []).push({ field, text: isShown ? excerpt(label, line, pattern) : undefined });
-      if (!isShown) break;
+    for (const line of lines) {
+      if (!(isBytes ? pattern.bytes : pattern.text).test(label + line)) continue;
+      if (selects !== 'lines') return [{}];
+      matches.push(isHidden ? { field } : { field, text: excerpt(label, line, pattern) });
+      if (isHidden) break;
     }
   }
   return matches;
+}
+
+/** A damaged Secret is recognized only by its key. */
+function shown(scanned: ScannedKey, matches: readonly Match[]): Match[] {
+  const isSecret = parseRegistryKey(keyOf(scanned))?.kind === 'secrets';
+  const allowed = isSecret ? matches.map(({ field }): Match => ({ field })) : matches;
+  return allowed.filter(({ field, text }) => (field ?? text) !== undefined);
 }
 
 /** Cuts a long line around its first match. An ellipsis stands for each part that is left out. */

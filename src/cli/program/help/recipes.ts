@@ -76,10 +76,6 @@ export function conditionFlagHint(typed: string, own: FlagSpecs): Detail[] {
   return [hint`--if-mod-rev=N and --if-value=V change the key only if it is unchanged${absent}`];
 }
 
-/** In grep, `-w` selects whole words. */
-export const wordFlagHint = (own: FlagSpecs): Detail[] =>
-  'wordRegexp' in own ? [hint`-w sets the output format. To match whole words, use --word-regexp`] : [];
-
 const WAIT_FLAG = /^(timeout|deadline|(max-)?(retry|retries|attempts)|max-(time|wait)|(wait|retry)-.+)$/;
 
 /** Returns hints if an unknown flag asks for patience, as the flags of kubectl and curl do, and the command can wait. */

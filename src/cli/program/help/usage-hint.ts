@@ -5,7 +5,7 @@ import { type FlagError, flagName, scanFlags, UnknownCommandError } from '../../
 import { secondsHint } from '../../flags/seconds.ts';
 import type { CommandNode } from '../command-node.ts';
 import type { TreeCommand } from '../program.ts';
-import { conditionFlagHint, recipeFor, timeFlagHint, waitFlagHint, wordFlagHint } from './recipes.ts';
+import { conditionFlagHint, recipeFor, timeFlagHint, waitFlagHint } from './recipes.ts';
 import { suggestCommands, suggestFlag } from './suggestions.ts';
 import { HOW_TO_GET_V2, v2Hints } from './v2-hints.ts';
 
@@ -21,8 +21,8 @@ export function withUsageHint(
   if (error instanceof UnknownCommandError) return unknownCommand(error, command, argv);
   if (error.fault === 'argument-invalid') return usageError(error, valueHint(error, command));
   if (isValueWithDash(error, command)) return usageError(error, valueHints());
-  const searching = searchHints(error, command);
-  if (searching.length > 0) return usageError(error, searching);
+  if (command.node.name === 'grep' && error.flag === 'w') return usageError(error, [WORD_HINT]);
+  if (isPatternWithDash(error, command)) return usageError(error, [PATTERN_HINT]);
   if (!error.fault.startsWith('unknown')) return error;
   const mayBeValue = isInPlaceOfValue(error, command);
   const waiting = waitFlagHint(error.flag, command.definition?.flags ?? {});
@@ -84,6 +84,12 @@ function formatAfterDashO({ flags, words }: TreeCommand): string | undefined {
 const isValueWithDash = ({ fault, flag }: FlagError, { path }: TreeCommand): boolean =>
   path[1]?.name === 'put' && (fault === 'bad-syntax' || (fault === 'unknown-shorthand' && flag === ' '));
 
+const isPatternWithDash = ({ fault }: FlagError, command: TreeCommand): boolean =>
+  command.node.name === 'grep' && ['bad-syntax', 'unknown-shorthand'].includes(fault) && !formatAfterDashO(command);
+
+const PATTERN_HINT = hint`write -- before a pattern that begins with a dash, and all flags before --`;
+export const WORD_HINT = hint`-w sets the output format. To match whole words, use --word-regexp`;
+
 /** Whether the unknown flag follows the key of a `put` that has no other value. */
 function isInPlaceOfValue({ message }: FlagError, { path, flags, words }: TreeCommand): boolean {
   if (path[1]?.name !== 'put') return false;
@@ -97,14 +103,6 @@ function isInPlaceOfValue({ message }: FlagError, { path, flags, words }: TreeCo
 const valueHints = (): Detail[] => [
   hint`write -- before a value that begins with a dash, and all flags before --. Or give the value on stdin: ${etcdctl`put KEY`} <FILE`,
 ];
-
-/** Returns the hint of `grep` for `-w` without a format, and for a pattern that was parsed as a flag. */
-function searchHints({ fault, flag }: FlagError, command: TreeCommand): Detail[] {
-  if (command.node.name !== 'grep' || formatAfterDashO(command) !== undefined) return [];
-  if (flag === 'w') return wordFlagHint(command.flags);
-  if (fault !== 'bad-syntax' && fault !== 'unknown-shorthand') return [];
-  return [hint`write -- before a pattern that begins with a dash, and all flags before --`];
-}
 
 /** Returns a hint to use `--` if a word that was meant as an argument has been parsed as a flag. */
 function dashesHint({ fault, flag }: FlagError, { definition }: TreeCommand): Detail[] {
