@@ -69,8 +69,7 @@ export async function chooseBackup(context: Context, path: string): Promise<stri
   return isMemberDatabase(chosen.path) ? dirname(dirname(chosen.path)) : chosen.path;
 }
 
-export const takesIdentity = (backup: CheckedBackup): boolean =>
-  backup.state === 'unchecked' && backup.takesIdentity === true;
+const takesIdentity = (backup: CheckedBackup): boolean => backup.state === 'unchecked' && backup.takesIdentity === true;
 
 /** Whether a path is a directory, but holds no member's files. */
 export async function isBackupFolder(path: string): Promise<boolean> {

@@ -1,4 +1,5 @@
 /** `--diff` of `import` and `rollback`. It is the only place where a plan shows values. */
+import { escapeControls } from '../../base/index.ts';
 import type { List } from '../../base/collections/list.ts';
 import { decoderFor, type EncryptionConfig } from '../../ecosystem/kubernetes/index.ts';
 import { type Connection, type GuardedChange, MAX_TXN_OPS, readKeys } from '../../operations/guarded-writer/index.ts';
@@ -24,7 +25,7 @@ export async function printValueChanges(
     for (const [index, change] of batch.entries()) {
       const [before, after] = [present[index], planned[index]];
       const lines = after ? valueChanges(before, after, decode) : valueLines(before, decode).map((line) => `- ${line}`);
-      printLines(print, [titleOf(change), ...lines.map((line) => `  ${line}`)]);
+      printLines(print, [titleOf(change), ...lines.map((line) => `  ${escapeControls(line)}`)]);
     }
   }
 }

@@ -1,4 +1,4 @@
-import { correction, etcdctl, type Message, printable, rawText, type ShellCommand } from '../../base/index.ts';
+import { correction, etcdctl, hint, type Message, printable, rawText, type ShellCommand } from '../../base/index.ts';
 import { Spool } from '../../base/files/spool.ts';
 import { createInspector } from '../../operations/cluster/index.ts';
 import { checkSizes } from '../../operations/guarded-writer/index.ts';
@@ -22,7 +22,7 @@ import { ExitCode } from '../errors/exit-codes.ts';
 import { bool, string, stringArray } from '../flags/index.ts';
 import { chunksOf } from '../process/pipes.ts';
 import { isPersonAtShell } from '../io/audience.ts';
-import { confirm } from '../io/confirm.ts';
+import { canAsk, confirm } from '../io/confirm.ts';
 import { progressBar } from '../io/progress.ts';
 import { spoolOptions } from '../io/spooled-output.ts';
 import { writingAccess } from '../command-parts/writing-access.ts';
@@ -63,6 +63,9 @@ async function run(context: Context, options: Options): Promise<number> {
   const { io } = context;
   const { path } = options;
   checkDiffFormat(context, options);
+  if (options.exitCode && !options.dryRun) throw badArgs('--exit-code needs --dry-run', [wholeLine(context, options)]);
+  if (options.prune.some((prefix) => !rawText(prefix).endsWith('/')))
+    throw badArgs('the prefix of --prune must end with a slash', [wholeLine(context, options)]);
   if (path === '-' && io.stdin.isTty)
     throw badArgs('import needs a file, or an export piped to stdin, but stdin is a terminal');
   // The keys are spooled because they are read several times. This includes a regular file, which could change after it
@@ -86,10 +89,10 @@ async function importWith(context: Context, spool: Spool, options: Options): Pro
     onProgress: (step: keyof typeof bars, done: number, total: number) => bars[step].update(done, total),
   };
   const encryption = await readEncryptionConfig(options.encryptionConfig);
-  const withSlashes = correction('end both with a slash', commandWithSlashes(options));
-  const plan = await planImport(dependencies, input, { ...options, encryption, withSlashes }).finally(() =>
-    bars.comparing.clear(),
-  );
+  const asFolders = { fromPrefix: asFolder(options.fromPrefix), toPrefix: asFolder(options.toPrefix) };
+  const withSlashes = correction('end both with a slash', commandOf({ ...options, ...asFolders }));
+  const planning = { ...options, encryption, withSlashes, wholeLine: wholeLine(context, options) };
+  const plan = await planImport(dependencies, input, planning).finally(() => bars.comparing.clear());
   const limit = await listValues(
     context,
     options,
@@ -155,17 +158,29 @@ async function confirmPruning(
   await confirm(io, settings.yes, { text: `${lines}\nApply these changes?` });
 }
 
-function commandWithSlashes(options: Options): ShellCommand {
+/** Adds all that the line lacks, so that the user does not meet one refusal after the other. */
+function wholeLine({ io, settings }: Context, options: Options): Message {
+  const dryRun = options.dryRun || options.exitCode;
+  const ifExists = options.ifExists === 'fail' ? 'replace' : options.ifExists;
+  const prune = options.prune.map((prefix) => asFolder(prefix));
+  const yes = settings.yes || (prune.length > 0 && !dryRun && !canAsk(io));
+  const purpose = dryRun
+    ? 'to compare the file with the cluster'
+    : `to apply the file, and ${ifExists} keys that differ`;
+  return hint`${purpose}: ${commandOf({ ...options, dryRun, ifExists, prune }, yes)}`;
+}
+
+function commandOf(options: Options, yes = false): ShellCommand {
   const { path, flatten, ifExists, expiredLeases, includeLocks, resume, dryRun, diff, exitCode, prune } = options;
   const flags = {
-    fromPrefix: rawText(asFolder(options.fromPrefix)) || undefined,
-    toPrefix: rawText(asFolder(options.toPrefix)),
+    fromPrefix: rawText(options.fromPrefix) || undefined,
+    toPrefix: rawText(options.toPrefix) || (options.fromPrefix.length > 0 ? '' : undefined),
     ifExists: ifExists === 'fail' ? undefined : ifExists,
     expiredLeases: expiredLeases === 'fail' ? undefined : expiredLeases,
     prune: prune.map((prefix) => rawText(prefix)),
     ...printedGuardFlags(options),
   };
-  return etcdctl`import ${path === '-' ? 'FILE' : path} ${{ ...flags, flatten, includeLocks, resume, dryRun, diff, exitCode }}`;
+  return etcdctl`import ${path === '-' ? 'FILE' : path} ${{ ...flags, flatten, includeLocks, resume: resume && !exitCode, dryRun, diff, exitCode, yes }}`;
 }
 
 /** Shows how the first keys of the input are stored. It shows no values, which may be secrets. */
@@ -255,9 +270,6 @@ another client is lost.`,
     if (ifExists === undefined) throw badArgs(`unknown --if-exists "${flags.ifExists}": must be fail, skip or replace`);
     const expiredLeases = leasePolicies.find((name) => name === flags.expiredLeases);
     if (expiredLeases === undefined) throw badArgs('--expired-leases must be fail, skip or permanent');
-    if (flags.exitCode && !flags.dryRun) throw badArgs('--exit-code needs --dry-run');
-    if (flags.prune.some((prefix) => !prefix.endsWith('/')))
-      throw badArgs('the prefix of --prune must end with a slash');
     const { fromPrefix, toPrefix } = prefixesOf({
       ...flags,
       toPrefix: given.has('toPrefix') ? flags.toPrefix : undefined,

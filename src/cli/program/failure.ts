@@ -1,6 +1,7 @@
 /** Ends a v3 command line that has failed. Its error gets the hints that depend on the command and on the typed words. */
+import { pipeline } from '../../base/advice/printed-chain.ts';
 import { withCauses } from '../../base/bugs.ts';
-import { advice, detailsOf, hint } from '../../base/index.ts';
+import { advice, detailsOf, etcdctl, hint } from '../../base/index.ts';
 import { SnapshotError } from '../../offline/snapshot/errors.ts';
 import { accessFlags, globalFlags, printedConnection, UNSUPPORTED_FORMAT, variableName } from '../connection/index.ts';
 import { CliError, withDetails } from '../errors/errors.ts';
@@ -16,7 +17,6 @@ import { askedFormat, type CommandLine, type Start } from './invocation.ts';
 import { argumentCount } from './mistakes.ts';
 import type { TreeCommand } from './program.ts';
 import { reportError } from './report-error.ts';
-import { publicKeyHint } from './help/recipes.ts';
 import { withUsageHint, WORD_HINT } from './help/usage-hint.ts';
 
 /**
@@ -91,7 +91,9 @@ function withTypedTarget(line: CommandLine): CommandLine {
 function withPublicKeyHint({ argv }: Start, { flags }: TreeCommand, error: unknown): unknown {
   const isInFile = withCauses(error).some((each) => each instanceof SnapshotError && each.reason === 'public-key');
   if (!('encrypt' in flags) || !(isInFile || argv.some((word) => /(^|=)age1[a-z\d]{58}$/.test(word)))) return error;
-  return withDetails(error, [...detailsOf(error), publicKeyHint()]);
+  const line = pipeline(etcdctl`snapshot save -`, 'age -r PUBLIC-KEY -o FILE');
+  const fix = hint`--encrypt needs the secret key. To encrypt with a public key alone, without the rotation: ${line}`;
+  return withDetails(error, [...detailsOf(error), fix]);
 }
 
 async function report(start: Start, selected: TreeCommand, error: unknown): Promise<number> {

@@ -3,7 +3,7 @@ import { JsonLimitError, type JsonObject, type JsonValue, parseJson } from '../.
 import { messageOf, utf8DecodeStrict } from '../../base/index.ts';
 import { type DecoderLimit, DecoderLimitError } from './decoder-limit.ts';
 import type { EncryptionConfig } from './encryption/config.ts';
-import { decryptValue, type EncryptedBy, encryptedBy, wrongKeyProblem } from './encryption/decrypt.ts';
+import { decryptValue, type EncryptedBy, encryptedBy } from './encryption/decrypt.ts';
 
 /** A decoded value. Users see `type` as `value_type`. */
 export type DecodedValue =
@@ -60,11 +60,7 @@ function decoderWith(decodeBinary: BinaryDecoder | undefined, encryption: Encryp
     if (by === undefined) return decodeStored(value, decodeBinary);
     if (encryption === undefined) return { type: 'encrypted', value: by };
     const { value: plain, problem } = decryptValue(key, value, encryption);
-    if (plain === undefined) return { type: 'encrypted', value: by, reason: problem };
-    const decoded = decodeStored(plain, decodeBinary);
-    // aescbc has no checksum, so a wrong key gives random bytes instead of an error for one in 256 values.
-    const isNoise = decoded.type === 'base64' && by.provider === 'aescbc';
-    return isNoise ? { type: 'encrypted', value: by, reason: wrongKeyProblem(by) } : decoded;
+    return plain === undefined ? { type: 'encrypted', value: by, reason: problem } : decodeStored(plain, decodeBinary);
   };
 }
 

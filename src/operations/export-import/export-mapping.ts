@@ -35,7 +35,7 @@ const refusal = (problem: string): OperationError =>
 export async function exportMapping(
   dependencies: ReadDependencies,
   options: ExportOptions,
-  entryText: (key: string, value: string) => string,
+  entryText: (key: string, value: string, isLast: boolean) => string,
 ): Promise<Mapping> {
   try {
     const mapping = await readMapping(dependencies, options, entryText).catch(explainCompaction);
@@ -51,12 +51,13 @@ export async function exportMapping(
 async function readMapping(
   dependencies: ReadDependencies,
   { prefix, revision, allowStale }: ExportOptions,
-  entryText: (key: string, value: string) => string,
+  entryText: (key: string, value: string, isLast: boolean) => string,
 ): Promise<Mapping> {
   const range = prefixRange(prefix);
   const reader = await openKeyReader(dependencies, range.key, allowStale);
   const { pages } = await readPages(reader.range, { ...range, revision });
   const entries: Buffer[] = [];
+  let last: readonly [key: string, value: string] | undefined;
   let [bytes, leased] = [0, 0];
   for await (const { key, value, lease } of eachKey(pages)) {
     if (lease !== 0n) {
@@ -66,11 +67,13 @@ async function readMapping(
     const [name, text] = [utf8DecodeStrict(key), utf8DecodeStrict(value)];
     if (name === undefined || text === undefined)
       throw refusal(`the ${name === undefined ? 'key' : 'value of'} ${printable(key)} is not UTF-8`);
-    const entry = Buffer.from(entryText(name, text));
+    last = [name, text];
+    const entry = Buffer.from(entryText(name, text, false));
     checkLimit((bytes += entry.length), inputLimits.mapping);
     entries.push(entry);
   }
-  return { text: entries.length > 0 ? Buffer.concat(entries) : Buffer.from('{}\n'), leased };
+  const ending = Buffer.from(last === undefined ? '{}\n' : entryText(...last, true));
+  return { text: Buffer.concat([...entries.slice(0, -1), ending]), leased };
 }
 
 /** `import` takes some maps for the output of another program, such as one with the keys `apiVersion` and `kind`. */

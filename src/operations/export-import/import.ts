@@ -1,4 +1,5 @@
 import { type Advice, assert, equalBytes, hint, latin1, prefixRange, quote, singleKey } from '../../base/index.ts';
+import type { Message } from '../../base/advice/message.ts';
 import { List } from '../../base/collections/list.ts';
 import type { Spool } from '../../base/files/spool.ts';
 import { type Packing, SpooledList } from '../../base/files/spooled-list.ts';
@@ -44,6 +45,8 @@ interface ImportDependencies extends Omit<PreflightDependencies, 'onWarning'>, A
 export interface ImportOptions extends LeaseOptions, AdmitOptions, Prefixes {
   /** How to run the command with prefixes that end with a slash. */
   readonly withSlashes?: Advice;
+  /** How to run the command so that it accepts existing keys. */
+  readonly wholeLine?: Message;
   readonly ifExists: 'fail' | 'skip' | 'replace';
   /** If `ifExists` is `fail`, still accepts keys that exist with the same content. */
   readonly resume: boolean;
@@ -278,17 +281,16 @@ function reportOf(findings: readonly Finding[], { ifExists }: ImportOptions): Im
 
 function refusalOf(
   { added, replaced, equal }: ImportReport,
-  { ifExists, resume }: ImportOptions,
+  { ifExists, resume, wholeLine }: ImportOptions,
 ): OperationError | undefined {
   const count = resume ? replaced : replaced + equal;
   if (ifExists !== 'fail' || count === 0) return undefined;
   const how = resume ? ' with other values or leases' : '';
   const fix = resume ? '' : '; --resume continues an interrupted import';
-  return new OperationError(
-    'exists',
-    `${count} of the ${added + replaced + equal} keys exist${how}: nothing was imported`,
-    {
-      details: [hint`--if-exists=skip leaves them as they are, --if-exists=replace replaces them${fix}`],
-    },
-  );
+  const details =
+    replaced === 0
+      ? ['their values are equal to the values in the input', hint`--resume accepts keys with equal values`]
+      : [hint`--if-exists=skip leaves them as they are, --if-exists=replace replaces them${fix}`];
+  const problem = `${count} of the ${added + replaced + equal} keys exist${how}: nothing was imported`;
+  return new OperationError('exists', problem, { details: wholeLine ? [...details, wholeLine] : details });
 }

@@ -15,7 +15,7 @@ const DUMP = new RegExp(String.raw`^\{\s*${SCALAR_FIELDS}(?:${HEADER_FIELD}|${KV
 const LATE_START = /\n\{\s*"(?:etcdctl":\s*\d|header":\s*\{)/;
 
 const YAML_PREAMBLE = /^(?:(?:[#%].*|---)(?:\s+|$))+/;
-const YAML_MAPPING = /^(?:[{?!&]|(?!\[|- )[^\n\0]*:(?:\s|$))/;
+const YAML_MAPPING = /^(?:[{?!&]|<{7} |(?!\[|- )[^\n\0]*:(?:\s|$))/;
 
 /** The beginnings of a file that is meant as JSON, even if it is damaged. YAML would read most of them as something else. */
 const JSON_STARTS = [

@@ -17,12 +17,7 @@ import { progressBar } from '../../io/progress.ts';
 import { bool, duration, type FlagSpec } from '../../flags/index.ts';
 import { pipeAt } from '../../process/pipes.ts';
 import { backupCheckReport } from './backup-check.ts';
-import {
-  type BackupCheckOptions,
-  isBackupFolder,
-  runBackupCheck,
-  takesIdentity,
-} from '../../command-parts/backup-folder.ts';
+import { type BackupCheckOptions, isBackupFolder, runBackupCheck } from '../../command-parts/backup-folder.ts';
 import { identityFlag, lockFlags } from '../../command-parts/lock-flags.ts';
 import { hintsFor, isStored, type SourceOptions, withSource } from '../../command-parts/snapshot-source.ts';
 import { type BackupFigures, verificationMetrics, verifyMetricsSpec } from './verify-metrics.ts';
@@ -100,8 +95,9 @@ async function verifyBackups(context: Context, options: BackupCheckOptions): Pro
   const isUnchecked = check.problems.some(({ code }) => code === 'unchecked');
   const isEncrypted =
     !options.acceptEncrypted && check.backups.some((backup) => 'isEncrypted' in backup && backup.isEncrypted);
+  const needsKey = check.backups.some((backup) => 'takesIdentity' in backup && backup.takesIdentity);
   const hints = [
-    ...(check.backups.some(takesIdentity) ? [hint`for files of age, give their keys with --identity=FILE`] : []),
+    ...(needsKey ? [hint`for files of age, give their keys with --identity=FILE`] : []),
     hint`to check a backup that could not be opened, decrypt or unpack it, and pipe it into: ${etcdutl`snapshot verify -`}`,
     ...(isEncrypted ? [hint`to check only the age and size of encrypted backups, add --accept-encrypted`] : []),
   ];

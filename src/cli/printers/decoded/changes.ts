@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { JsonObject } from '../../../base/text/parse-json.ts';
 import { formatJson } from '../../../base/go/json.ts';
-import { equalBytes, printable } from '../../../base/index.ts';
+import { equalBytes, printable, utf8Decode } from '../../../base/index.ts';
 import { plural } from '../../../base/text/plural.ts';
 import {
   type DecodedValue,
@@ -79,11 +79,16 @@ export function valueChanges(before: Stored | undefined, after: Stored, decode: 
   return lines.length > 0 ? lines : hiddenChanges(before, after, decode);
 }
 
-/** Returns the lines that replace an empty diff: one remark, or none if the stored bytes are the same. */
-export const hiddenChanges = (before: Stored | undefined, after: Stored, decode: Decoder): string[] =>
-  before === undefined || equalBytes(before.value, after.value)
-    ? []
-    : [`# ${describeHidden(decode(before), decode(after))}`];
+/** Returns the lines that replace an empty diff: the stored lines of JSON, one remark, or none if the bytes are the same. */
+export function hiddenChanges(before: Stored | undefined, after: Stored, decode: Decoder): string[] {
+  if (before === undefined || equalBytes(before.value, after.value)) return [];
+  // Decoded JSON does not show how a number is written, but a program may tell 60 from 60.0.
+  const [old, current] = [utf8Decode(before.value), utf8Decode(after.value)];
+  const isJson = decode(after).type === 'json' && old.startsWith('{') && current.startsWith('{');
+  if (isJson && old.replace(/\s/g, '') !== current.replace(/\s/g, ''))
+    return diffLines(old.split('\n'), current.split('\n'));
+  return [`# ${describeHidden(decode(before), decode(after))}`];
+}
 
 function describeHidden(before: DecodedValue, after: DecodedValue): string {
   const encodingOnly = 'only the encoding or the encryption of the value changed';

@@ -15,10 +15,12 @@ const MAX_SIMPLE_KEY = 1000;
 /**
  * Writes one member of a flat map. It quotes more than `yamlText`, because `import` refuses text that seems to be a
  * comment, a line `KEY=VALUE` or a piece of JSON.
+ * @param isLast editors trim the empty lines at the end of a file, so these lines are not written as a block there
  */
-export function yamlEntry(key: string, value: string): string {
+export function yamlEntry(key: string, value: string, isLast = false): string {
   const name = /^[\w./-]+$/.test(key) && isPlain(key) ? key : quoted(key);
-  const text = value.endsWith(',') && !value.includes('\n') ? quoted(value) : stringText(value, '');
+  const needsQuotes = value.includes('\n') ? isLast && value.endsWith('\n\n') : value.endsWith(',') || !isPlain(value);
+  const text = needsQuotes ? plainlyQuoted(value) : stringText(value, '');
   return `${name.length > MAX_SIMPLE_KEY ? `? ${name}\n` : name}: ${text}\n`;
 }
 
@@ -112,6 +114,12 @@ const isLiteral = (text: string): boolean =>
   !/^(?!\S)|(?!\n)[\p{Cc}\p{Cs}\p{Cn}\u2028\u2029\ufeff]/u.test(text) && !/[ \t]\n|[ \t]$/.test(text);
 
 const quoted = (text: string): string => escaped(JSON.stringify(text));
+
+/** Takes single quotes if they need fewer escapes, as for JSON. They have no escapes for control characters. */
+function plainlyQuoted(text: string): string {
+  const [single, double] = [`'${text.replaceAll("'", "''")}'`, quoted(text)];
+  return single.length < double.length && !/[\p{C}\u2028\u2029]/u.test(text) ? single : double;
+}
 
 /** YAML accepts JSON, but requires some additional characters to be escaped. */
 const escaped = (json: string): string =>

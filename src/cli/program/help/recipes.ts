@@ -1,31 +1,34 @@
 /** Jobs that users try as a command or a flag of their own, and how each job is done. docs/guides/keys.md has the recipes. */
 import { type Detail, hint, type Message } from '../../../base/advice/message.ts';
-import { chain, pipeline } from '../../../base/advice/printed-chain.ts';
+import { chain } from '../../../base/advice/printed-chain.ts';
 import { type Advice, etcdctl } from '../../../base/index.ts';
 import type { FlagSpecs } from '../../flags/index.ts';
 
 export const ttlOfKeyHint = (): Message =>
   hint`on a terminal, this shows the time that a key has left: ${etcdctl`get KEY -w table`}`;
 
-export const publicKeyHint = (): Message =>
-  hint`--encrypt needs the secret key. To encrypt with a public key alone, without the rotation: ${pipeline(etcdctl`snapshot save -`, 'age -r PUBLIC-KEY -o FILE')}`;
-
-/** The recipes by the words that users try. */
-const recipes = (): Readonly<Record<string, readonly Message[]>> => ({
+/** The recipes by the words that users try. Those for a file of settings are the lines of docs/guides/import.md. */
+const recipes = (file: string): Readonly<Record<string, readonly Message[]>> => ({
   'ttl expiry': [ttlOfKeyHint(), hint`to write a key that expires: ${etcdctl`put KEY VALUE --ttl=10m`}`],
   'wait await': [
     hint`to wait for a key: ${etcdctl`watch KEY --until=exists --timeout=1m`}`,
     hint`to wait for a healthy cluster: ${etcdctl`endpoint health --cluster --wait=1m`}`,
   ],
+  apply: [
+    hint`to apply a file of settings, and delete the keys that it lacks: ${etcdctl`import ${file} --prune=PREFIX/ --if-exists=replace --yes`}`,
+  ],
   'diff compare': [
+    hint`to compare a file of settings with the cluster: ${etcdctl`import ${file} --prune=PREFIX/ --if-exists=replace --dry-run --diff --exit-code`}`,
     hint`to compare two clusters: ${etcdctl`export --compare-endpoints=URLS`}`,
     hint`to compare two snapshots: ${etcdctl`snapshot diff FIRST SECOND`}`,
   ],
 });
 
 /** Returns the lines of the recipe for a word that is not a command of etcdctl. They are empty if there is no recipe. */
-export const recipeFor = (word: string): readonly Message[] =>
-  Object.entries(recipes()).find(([words]) => words.split(' ').includes(word))?.[1] ?? [];
+export function recipeFor(word: string, argv: readonly string[]): readonly Message[] {
+  const file = argv.slice(argv.indexOf(word)).find((each) => /^[^-].*\.(ya?ml|jsonl?)$/.test(each)) ?? 'FILE';
+  return Object.entries(recipes(file)).find(([words]) => words.split(' ').includes(word))?.[1] ?? [];
+}
 
 interface HelpRecipe {
   readonly heading: string;

@@ -117,7 +117,7 @@ function unknownCommand(cause: UnknownCommandError, command: TreeCommand, argv: 
   const parent = path.map(({ name }) => name).join(' ');
   const message = `unknown command ${quote(cause.typed)} for ${quote(parent)}`;
   if (details.length > 0) return commandError(message, details, cause);
-  const recipe = recipeAt(path, cause.typed);
+  const recipe = recipeAt(path, cause.typed, argv);
   // A recipe is not wrapped, so that it can be pasted.
   if (recipe.length > 0) return commandError(message, recipe);
   if (command.words.includes('--') && command.node.children?.some(({ name }) => name === cause.typed))
@@ -139,8 +139,8 @@ export function unknownTopic(topic: string, path: readonly CommandNode[], typed:
   return commandError(`${message}${suggestions}\nRun '${path[0]?.name} --help' for usage.`);
 }
 
-function recipeAt(path: readonly CommandNode[], typed: string): readonly Detail[] {
-  if (path[0]?.readsVariables === true) return path.length === 1 ? recipeFor(typed) : [];
+function recipeAt(path: readonly CommandNode[], typed: string, argv: readonly string[] = []): readonly Detail[] {
+  if (path[0]?.readsVariables === true) return path.length === 1 ? recipeFor(typed, argv) : [];
   const saves = path[1]?.name === 'snapshot' && typed === 'save';
   return saves ? [hint`etcdutl works only on files. To save a running cluster: ${etcdctl`snapshot save FILE`}`] : [];
 }

@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer';
 import { createDecipheriv, type KeyObject } from 'node:crypto';
 import { encryptTemporaryFiles } from '../../../base/files/temporary-space.ts';
 import { xsalsa20poly1305 } from '@noble/ciphers/salsa.js';
@@ -57,15 +58,11 @@ export function decryptValue(
   encryptTemporaryFiles();
   const results = named.flatMap(({ secret, payload }) => ciphers[provider](payload, secret, etcdKey) ?? []);
   // With aescbc, a wrong key passes the padding check for one in 256 values, so prefer a result that looks like an
-  // object.
-  const found = results.find(looksStored) ?? results[0];
+  // object. Its result is then random bytes, which must not pass for a decrypted value.
+  const found = results.find(looksStored) ?? results.find((result) => provider !== 'aescbc' || isUtf8(result));
   if (found !== undefined) return { value: found };
-  return { problem: wrongKeyProblem(by) };
-}
-
-export function wrongKeyProblem({ provider, key }: EncryptedBy): string {
   const moved = provider === 'aesgcm' ? ', or the value was copied from another etcd key' : '';
-  return `the key ${quote(key)} of ${provider} is the wrong key, or the value is damaged${moved}`;
+  return { problem: `the key ${quote(key)} of ${provider} is the wrong key, or the value is damaged${moved}` };
 }
 
 /** Returns undefined if the key is wrong or the payload is damaged. */

@@ -97,6 +97,9 @@ function refuseReplacementCharacter(text: string): void {
 }
 
 async function partsOf(text: string, syntax: 'JSON' | 'YAML', warn: Warn) {
+  const conflict = /^>{7} /m.test(text) ? text.search(/^<{7} /m) : -1;
+  if (conflict >= 0)
+    throw new MappingError(text.slice(0, conflict).split('\n').length, 'git has marked a conflict', 'resolve it first');
   if (syntax === 'JSON') {
     refuseReplacementCharacter(text);
     return jsonParts(text, warn);

@@ -23,7 +23,8 @@ const WITH_ETCDCTL = {
   'cli/commands/help/topics.ts': 2,
   'cli/commands/snapshot/diff.ts': 1,
   'cli/commands/txn/txn.ts': 1,
-  'cli/program/help/recipes.ts': 2,
+  'cli/program/failure.ts': 1,
+  'cli/program/help/recipes.ts': 1,
 };
 
 /** These chains have only other programs, which no alias of etcdctl changes. */

@@ -250,6 +250,7 @@ export const PASTES: readonly Paste[] = [
   },
   {
     title: 'the encryption with a public key',
+    covers: ['cli/program/failure.ts'],
     expected: 'works',
     behindExec: 'fails harmlessly',
     async run(desk) {

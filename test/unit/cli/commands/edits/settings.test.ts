@@ -1,4 +1,6 @@
 /** Settings make the round trip from a cluster to a file, through a review, and back. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { openClient } from '../../../../../src/client/index.ts';
@@ -6,7 +8,9 @@ import { runPatiently } from '../../../../support/cli.ts';
 import { setUp } from '../../../../support/library.ts';
 import { byDepth, seeds } from '../../../../support/depth.ts';
 import { bytes } from '../../../../support/fakes/key-store.ts';
+import { printedArguments, printedCommands } from '../../../../support/printed-commands.ts';
 import { Random } from '../../../../support/random.ts';
+import { temporaryFolder } from '../../../../support/temporary-folder.ts';
 import { Cluster } from './cluster.ts';
 
 const CERTIFICATE = '-----BEGIN CERTIFICATE-----\nTUlJQg==\n-----END CERTIFICATE-----\n';
@@ -179,4 +183,79 @@ it.each([
   'sandbox --data=a --data=b',
 ])('`%s` is refused, because the first value would be dropped', async (line) => {
   expect(await new Cluster().run(line)).toMatchObject({ code: 1, err: expect.stringContaining('is given twice') });
+});
+
+function settingsFile(text: string): string {
+  const path = join(temporaryFolder('settings-'), 'shop.yaml');
+  writeFileSync(path, text);
+  return path;
+}
+
+const importIn = (err: string): string => printedCommands(err).find((line) => line.includes(' import ')) ?? '';
+const [STORED, EDITED] = [{ '/shop/port': '80', '/shop/stray': 'x' }, '/shop/port: "81"\n'];
+
+it.each([
+  ['', 0, { ...STORED, '/shop/port': '81' }],
+  ['--prune=/shop', 0, { '/shop/port': '81' }],
+  ['--prune=/shop/', 0, { '/shop/port': '81' }],
+  ['--prune=/shop --if-exists=skip', 0, { '/shop/port': '80' }],
+  ['--prune=/shop --dry-run', 0, STORED],
+  ['--prune=/shop --exit-code', 8, STORED],
+  ['--from-prefix=/shop/ --to-prefix=/shop/', 0, { ...STORED, '/shop/port': '81' }],
+])('the first refusal of import FILE %s prints a line that works', async (flags, code, keys) => {
+  const cluster = new Cluster(STORED);
+  const { err } = await cluster.run(`import ${settingsFile(EDITED)} ${flags}`.trim());
+  expect(cluster.keys()).toEqual(STORED);
+  expect(await cluster.run(printedArguments(importIn(err)))).toMatchObject({ code });
+  expect(cluster.keys()).toEqual(keys);
+});
+
+it('on a terminal, the printed line still asks before it deletes', async () => {
+  const { err } = await new Cluster(STORED).run(`import ${settingsFile(EDITED)} --prune=/shop/`, { tty: true });
+  expect(err).toContain('--if-exists=replace');
+  expect(err).not.toContain('--yes');
+});
+
+it.each([
+  ['apply -f', 0, { '/shop/port': '81' }],
+  ['diff', 8, STORED],
+])("%s FILE prints the guide's line with that file", async (guess, code, keys) => {
+  const cluster = new Cluster(STORED);
+  const { err } = await cluster.run(`${guess} ${settingsFile(EDITED)}`);
+  expect(await cluster.run(printedArguments(importIn(err).replace('PREFIX', '/shop')))).toMatchObject({ code });
+  expect(cluster.keys()).toEqual(keys);
+});
+
+it('a dry run of an unchanged export says that the values are equal, and which flag accepts that', async () => {
+  const cluster = new Cluster(STORED);
+  const { out: stdin } = await cluster.run('export -w yaml');
+  const err = expect.stringMatching(/2 of the 2 keys exist.*\n.*values are equal.*\n.*--resume accepts/);
+  expect(await cluster.run('import --dry-run', { stdin })).toMatchObject({ code: 1, err });
+  expect(await cluster.run('import --dry-run --resume', { stdin })).toMatchObject({ code: 0 });
+  expect((await cluster.run('import --dry-run', { stdin: EDITED })).err).not.toContain('are equal');
+});
+
+it('export -w yaml takes single quotes where they are plainer, and ends with no empty line', async () => {
+  const cluster = new Cluster({ '/a': '{"port": 80}', '/b': "it's: so", '/c': '"\t', '/d': 'x\n\n', '/e': 'x\n\n' });
+  expect((await cluster.run('export -w yaml')).out).toBe(
+    `/a: '{"port": 80}'\n/b: "it's: so"\n/c: "\\"\\t"\n/d: |+\n  x\n\n/e: "x\\n\\n"\n`,
+  );
+});
+
+it.each([
+  ['', '', 1],
+  ['/shop/a: x\n', '', 2],
+  ['{\n', '}\n', 2],
+])("import names git's conflict and its line after %j", async (start, end, line) => {
+  const stdin = `${start}<<<<<<< HEAD\n"/shop/port": "80"\n=======\n"/shop/port": "81"\n>>>>>>> main\n${end}`;
+  const err = expect.stringContaining(`line ${line}: git has marked a conflict`);
+  expect(await new Cluster().run('import', { stdin })).toMatchObject({ code: 1, err });
+});
+
+it('import --diff shows a number that is written differently, and escapes control characters in a pipe', async () => {
+  const cluster = new Cluster({ '/a': '{"ttl":60}', '/b': 'x' });
+  const stdin = JSON.stringify({ '/a': '{"ttl":60.0}', '/b': '\x1b[2Jx\r' });
+  expect((await cluster.run('import --if-exists=replace --dry-run --diff', { stdin })).out).toContain(
+    '~ /a\n  - {"ttl":60}\n  + {"ttl":60.0}\n~ /b\n  - x\n  + \\x1b[2Jx\\r\n',
+  );
 });
