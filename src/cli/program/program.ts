@@ -196,7 +196,9 @@ export class TreeCommand extends Commander {
    * abbreviation ambiguous.
    */
   #unabbreviated(word: string): string | undefined {
-    const names = this.commands.map((command) => command.name()).filter((name) => name.startsWith(word));
+    // Go's etcdctl has no grep, so a script may abbreviate get to g.
+    const fits = (name: string): boolean => name.startsWith(word) && !(word === 'g' && name === 'grep');
+    const names = this.commands.map((command) => command.name()).filter(fits);
     const aliases = this.commands.flatMap((command) => command.aliases()).filter((alias) => alias.startsWith(word));
     if (names.includes(word) || aliases.includes(word)) return word;
     const candidates = names.length > 0 ? names : aliases;

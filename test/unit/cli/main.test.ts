@@ -214,7 +214,7 @@ describe('help', () => {
     },
   );
 
-  it.each(['copy', 'grep', 'diff', 'mkdir', 'user password'])(
+  it.each(['copy', 'search', 'apply', 'diff', 'mkdir', 'user password'])(
     '`help %s` gives the same hints as the unknown command itself',
     async (words) => {
       const hintsOf = async (line: string): Promise<string[]> =>
@@ -279,7 +279,7 @@ describe('help', () => {
 
 describe('completion', () => {
   it.each([
-    [['__complete', 'g'], 'get\tRead a key or a range of keys\n:4\n'],
+    [['__complete', 'g'], 'get\tRead a key or a range of keys\ngrep\tSearch the values of keys\n:4\n'],
     [['__completeNoDesc', 'e'], 'edit\nelect\nendpoint\nexport\n:4\n'],
     [['__completeNoDesc', 'lease', 'gr'], 'grant\n:4\n'],
     [['__completeNoDesc', 'help', 'lease', 'g'], 'grant\n:4\n'],

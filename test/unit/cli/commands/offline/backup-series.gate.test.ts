@@ -166,7 +166,7 @@ describe('the source of an age', () => {
     const { out } = await run([folderOf({ [named(3)]: cluster.snapshot(), 'b.db': cluster.snapshot() })], {
       tty: true,
     });
-    expect(out).toMatch(/^.*\/:\nAGE +AGE FROM .*\n\d+m +mtime .*\n3h +name .*\n.*age from the mtime\n$/);
+    expect(out).toMatch(/^AGE +AGE FROM .*\n\d+m +mtime .*\s+\/.*b\.db\n3h +name .*\s+\/.*\n.*age from the mtime\n$/);
   });
 
   it.each([
