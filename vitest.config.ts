@@ -40,6 +40,8 @@ const STANDALONE = { ETCDCTL_UNDER_TEST: 'dist/standalone/etcdctl', ETCD_UNDER_T
 const sourceOf = (module: string): string => join(root, 'src', module, 'index.ts');
 
 const project = (name: string, files: readonly string[]) => ({
+  // The mode is part of the cache's key, and all tiers should share the compiled modules.
+  mode: 'test',
   // The examples import the package by its name; here that is its source.
   resolve: { alias: { 'etcdctl/client': sourceOf('library'), etcdctl: sourceOf('embed') } },
   test: {
