@@ -11,6 +11,8 @@ const DATA_DIR = '/var/lib/etcd';
 const MANIFEST = '/etc/kubernetes/manifests/etcd.yaml';
 const MOVED_MANIFEST = '/etc/kubernetes/manifests.stopped/etcd.yaml';
 const REQUEST_TIMEOUT_MS = 2000;
+/** On a busy machine, etcd 3.3 takes seconds to check a password. */
+export const LOGIN_TIMEOUT_MS = 20_000;
 /** The files of a history are far smaller, apart from the zeros at the end of the log. */
 const READ_BYTES = 2 ** 21;
 
@@ -80,7 +82,7 @@ export class Machine {
     const answer = await this.#post(method, request);
     if (answer !== 'needs-login') return answer;
     this.#token = undefined;
-    const login = await this.#post('auth/authenticate', ROOT);
+    const login = await this.#post('auth/authenticate', ROOT, LOGIN_TIMEOUT_MS);
     if (typeof login === 'object') this.#token = login.token;
     const second = await this.#post(method, request);
     return second === 'needs-login' ? undefined : second;
@@ -96,9 +98,13 @@ export class Machine {
     return this.#token !== undefined;
   }
 
-  async #post(method: string, request: object): Promise<Answer | 'needs-login' | undefined> {
+  async #post(
+    method: string,
+    request: object,
+    timeoutMs = REQUEST_TIMEOUT_MS,
+  ): Promise<Answer | 'needs-login' | undefined> {
     const url = `${this.host.clientUrl}/${this.#scene.release.series === '3.3' ? 'v3beta' : 'v3'}/${method}`;
-    const signal = AbortSignal.timeout(REQUEST_TIMEOUT_MS);
+    const signal = AbortSignal.timeout(timeoutMs);
     const headers = { connection: 'close', ...(this.#token && { authorization: this.#token }) };
     return fetch(url, { method: 'POST', body: JSON.stringify(request), signal, headers })
       .then(async (answer) => {

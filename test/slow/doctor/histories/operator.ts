@@ -11,7 +11,7 @@ import { editsIn } from '../../../integration/operations/doctor/incidents/on-nod
 import { fixOn, hostsIn } from '../../../integration/operations/doctor/incidents/read-screen.ts';
 import { fakeIo } from '../../../support/fakes/fake-io.ts';
 import { printedArguments } from '../../../support/printed-commands.ts';
-import type { Machine } from './machine.ts';
+import { LOGIN_TIMEOUT_MS, type Machine } from './machine.ts';
 import { LOGIN, type Site } from './site.ts';
 
 export interface Screen {
@@ -113,7 +113,7 @@ export async function follow(site: Site, screen: Screen): Promise<string | undef
       continue;
     }
     const args = printedArguments(command).filter((word) => !word.startsWith('--user'));
-    const run = startTool(site, site.setUp.hasAuth ? [...args, LOGIN] : args);
+    const run = startTool(site, site.setUp.hasAuth ? [...args, LOGIN, `--dial-timeout=${LOGIN_TIMEOUT_MS}ms`] : args);
     if (command.includes('member replace')) {
       replacement = run;
       while (!/INITIAL_CLUSTER|initial-cluster/.test(run.io.out() + run.io.err()))
