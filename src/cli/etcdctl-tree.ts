@@ -164,18 +164,6 @@ export const etcdctlTree: CommandNode = {
   name: 'etcdctl',
   summary: 'A command line client for etcd v3, for Node.js.',
   readsVariables: true,
-  firstSteps: {
-    connecting: `The default endpoint is 127.0.0.1:2379. For another cluster, give
---endpoints, and for TLS also --cacert, --cert and --key. Variables such as
-ETCDCTL_ENDPOINTS work too, and "context add NAME" saves the settings. On a
-node of etcd, --local finds them. To try the commands, run "sandbox".
-For the v2 API of etcd 3.3 to 3.5, set ETCDCTL_API=2.`,
-    examples: [
-      'etcdctl --endpoints=https://HOST:2379 --cacert=ca.crt --cert=client.crt --key=client.key endpoint health',
-      'sudo etcdctl --local doctor',
-      'etcdctl sandbox',
-    ],
-  },
   persistentFlags: globalFlags,
   children: [...kv, ...cluster, ...concurrency, ...auth, ...utility],
 };

@@ -9,13 +9,6 @@ export const etcdutlTree: CommandNode = {
   name: 'etcdutl',
   summary: "A command line tool for etcd's data files, for Node.js.",
   persistentFlags: utlFlags,
-  firstSteps: {
-    examples: [
-      'etcdutl snapshot status backup.db',
-      'etcdutl snapshot restore backup.db --data-dir=restored',
-      'etcdutl inspect /var/lib/etcd',
-    ],
-  },
   children: [
     leaf('backup', 'Copy a data directory with its keys of the v2 API', () => import('./commands/utl/backup.ts')),
     parent('check', 'Check a data directory before an upgrade', [

@@ -1,9 +1,8 @@
 /** Makes the reference of the commands: an index, the global flags, and a page for each command with its subcommands. */
-import { flagName } from '../../src/cli/flags/index.ts';
 import { flagLines } from '../../src/cli/flags/usage.ts';
 import { groups } from '../../src/cli/program/command-node.ts';
 import { flagsInGo } from '../../src/cli/program/go-commands.ts';
-import { type CommandDoc, toolDocs, withDescendants } from '../command-docs.ts';
+import { type CommandDoc, exampleLines, toolDocs, withDescendants } from '../command-docs.ts';
 import { anchorOf } from '../site/anchors.ts';
 import { code, fenced, helpAsMarkdown, inline, table } from './markdown.ts';
 
@@ -125,11 +124,11 @@ function commandPage(command: CommandDoc, offline: readonly CommandDoc[], etcdct
 }
 
 const commandBlocks = (command: CommandDoc, origin: Origin | undefined): string[] => [
-  fenced('text', `${nameOf(command)} ${command.usage}`.trim()),
+  fenced('text', command.usages.map((usage) => `${nameOf(command)} ${usage}`.trim()).join('\n')),
   flagsInGo(nameOf(command)) === undefined ? NOT_IN_GO : '',
   helpAsMarkdown(command.description),
   command.alias === undefined ? '' : `You can also write ${code(command.alias)} for ${code(command.node.name)}.`,
-  `For example:\n\n${fenced('sh', command.examples.join('\n'))}`,
+  `For example:\n\n${fenced('sh', exampleLines(command))}`,
   ...(origin === undefined ? [flagTable(command)] : flagBlocks(command, origin)),
 ];
 
@@ -153,27 +152,31 @@ const sentence = (text: string): string =>
 
 interface FlagRow {
   readonly name: string;
-  /** The flag with its shorthand and its type. */
+  readonly group: string;
+  /** The flag with its shorthand and its placeholder. */
   readonly head: string;
   readonly meaning: string;
 }
 
-function flagRows(command: CommandDoc): FlagRow[] {
-  const specs = Object.entries(command.flags).sort(([a], [b]) => (flagName(a) < flagName(b) ? -1 : 1));
-  return specs.flatMap(([key, spec]) =>
-    // The default gets a sentence of its own here.
-    flagLines({ [key]: { ...spec, defaultText: '' } }).map(({ name, head, text }) => {
-      const byDefault = spec.defaultText && ` The default is ${code(spec.defaultText)}.`;
-      return { name, head: head.trim(), meaning: inline(sentence(text)) + byDefault };
-    }),
+function flagRows({ groups: flagGroups }: CommandDoc): FlagRow[] {
+  return [...flagGroups].flatMap(([group, specs]) =>
+    Object.entries(specs).flatMap(([key, spec]) =>
+      // The default gets a sentence of its own here.
+      flagLines({ [key]: { ...spec, defaultText: '' } }).map(({ name, head, text }) => {
+        const byDefault = spec.defaultText && ` The default is ${code(spec.defaultText)}.`;
+        return { name, group, head: head.trim(), meaning: inline(sentence(text)) + byDefault };
+      }),
+    ),
   );
 }
 
+/** Returns a table for each group of flags, with the group's heading above its first column. */
 function flagTable(command: CommandDoc, rows = flagRows(command)): string {
   const inGo = flagsInGo(nameOf(command));
-  const cells = rows.map(({ name, head, meaning }) => {
+  const cellsOf = ({ name, head, meaning }: FlagRow): string[] => {
     const mark = inGo === undefined || inGo.includes(name) ? '' : ` ${NOT_IN_GO}`;
     return [code(head), meaning + mark];
-  });
-  return cells.length === 0 ? '' : table(['flag', 'meaning'], cells);
+  };
+  const byGroup = Map.groupBy(rows, ({ group }) => group);
+  return Array.from(byGroup, ([heading, each]) => table([inline(heading), 'meaning'], each.map(cellsOf))).join('\n\n');
 }

@@ -2,8 +2,9 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { flagName, type FlagSpecs } from '../../src/cli/flags/index.ts';
+import { placeholderOf } from '../../src/cli/flags/usage.ts';
 import { helpFlag } from '../../src/cli/program/program.ts';
-import { type CommandDoc, toolDocs, withDescendants } from '../command-docs.ts';
+import { type CommandDoc, exampleLines, toolDocs, withDescendants } from '../command-docs.ts';
 import { version } from '../project.ts';
 
 /** Writes `etcdctl.1`, `etcdctl-member-add.1` and so on, and returns their file names. */
@@ -17,19 +18,22 @@ export async function writeManPages(directory: string): Promise<string[]> {
 const title = (names: readonly string[]): string => names.join('-');
 const link = (names: readonly string[]): string => `.BR ${escape(title(names))} (1)`;
 
-function page({ node, names, usage, description, flags, examples, children }: CommandDoc): string {
+function page(doc: CommandDoc): string {
+  const { node, names, usages, description, examples, children } = doc;
   const isRoot = names.length === 1;
   const sections = {
     NAME: [escape(`${title(names)} - ${node.summary}`)],
-    SYNOPSIS: [`.B ${escape(names.join(' '))}`, escape(`${usage} [flags]`.trim())],
+    SYNOPSIS: usages
+      .flatMap((usage) => [`.B ${escape(names.join(' '))}`, escape(`${usage} [flags]`.trim()), '.br'])
+      .slice(0, -1),
     DESCRIPTION: paragraphs(description),
     COMMANDS: children.flatMap((child) => ['.TP', link(child.names), escape(child.node.summary)]),
     OPTIONS: [
-      ...options({ ...flags, ...helpFlag(node.name) }),
+      ...optionGroups(doc),
       ...(isRoot ? [] : ['.PP', 'Global options are listed in', `${link(names.slice(0, 1))}.`]),
     ],
     ENVIRONMENT: node.readsVariables ? paragraphs(environment) : [],
-    EXAMPLES: examples.length > 0 ? ['.nf', escape(examples.join('\n')), '.fi'] : [],
+    EXAMPLES: examples.length > 0 ? ['.nf', escape(exampleLines(doc)), '.fi'] : [],
     'SEE ALSO': isRoot ? [] : [link(names.slice(0, -1))],
   };
   const body = Object.entries(sections).flatMap(([name, lines]) => (lines.length > 0 ? [`.SH ${name}`, ...lines] : []));
@@ -42,14 +46,23 @@ const environment = `Each global option can be set by a variable: ETCDCTL_DIAL_T
 
 ETCDCTL_REPLACES=3.3, or that number in /etc/etcdctl-replaces, gives the default API, the columns and the version line of that release.`;
 
+/** The first group stands directly below the heading of the section. */
+function optionGroups({ groups, node }: CommandDoc): string[] {
+  const [[, first] = ['', {}], ...others] = groups;
+  return [
+    ...options({ ...first, ...helpFlag(node.name) }),
+    ...others.flatMap(([heading, flags]) => [`.SS ${escape(heading)}`, ...options(flags)]),
+  ];
+}
+
 function options(flags: FlagSpecs): string[] {
-  return Object.entries(flags)
-    .sort(([a], [b]) => (flagName(a) < flagName(b) ? -1 : 1))
-    .flatMap(([key, { short, typeName, usage, defaultText }]) => {
-      const spellings = escape(`${short ? `-${short}, ` : ''}--${flagName(key)}`);
-      const value = typeName === 'bool' ? '' : ` \\fI${typeName}\\fR`;
-      return ['.TP', `\\fB${spellings}\\fR${value}`, escape(defaultText ? `${usage} (default ${defaultText})` : usage)];
-    });
+  return Object.entries(flags).flatMap(([key, spec]) => {
+    const { short, usage, defaultText } = spec;
+    const spellings = escape(`${short ? `-${short}, ` : ''}--${flagName(key)}`);
+    const placeholder = placeholderOf(key, spec);
+    const value = placeholder && ` \\fI${placeholder}\\fR`;
+    return ['.TP', `\\fB${spellings}\\fR${value}`, escape(defaultText ? `${usage} (default ${defaultText})` : usage)];
+  });
 }
 
 /** A paragraph with indented lines keeps its line breaks. */

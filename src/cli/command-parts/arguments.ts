@@ -49,7 +49,7 @@ export function memberIdArgument(text: string): bigint {
  * Lets commands whose argument is always a prefix accept `--prefix`, which users type out of habit from `get` and
  * `del`.
  */
-export const prefixFlag = { prefix: bool(true, 'has no effect: the argument is always treated as a prefix') } as const;
+export const prefixFlag = { prefix: bool(true, 'has no effect, because the argument is always a prefix') } as const;
 
 /**
  * Returns the argument of a command that has `prefixFlag`; empty for all keys.

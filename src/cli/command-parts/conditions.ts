@@ -7,8 +7,11 @@ import { type FlagValues, int64, singleString } from '../flags/index.ts';
 import { keyBytes } from './ranges.ts';
 
 export const conditionFlags = {
-  ifModRev: int64(0n, 'only if the key was last changed at this revision (0: does not exist); otherwise exit with 8'),
-  ifValue: singleString('only if the key has this value; otherwise exit with 8', {
+  ifModRev: int64(
+    0n,
+    'require that the key was last changed at this revision (0: that it does not exist), or exit with 8',
+  ),
+  ifValue: singleString('require that the key has this value, or exit with 8', {
     completes: 'nothing',
     empty: 'meaningful',
   }),

@@ -4,10 +4,7 @@ import { bool, type FlagValues } from '../flags/index.ts';
 import { valueFlags } from './values/flags.ts';
 
 export const guardFlags = {
-  allowPartialNames: bool(
-    false,
-    'accept a prefix that ends inside a name, as /app does in /app2, or that doubles a slash',
-  ),
+  allowPartialNames: bool(false, 'let /app also match /app2, and accept a doubled slash in the new keys'),
   allowVolumeDeletion: bool(false, 'continue even if Kubernetes could delete the data of a volume'),
   allowTerminating: bool(
     false,

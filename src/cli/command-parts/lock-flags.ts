@@ -8,7 +8,7 @@ export const lockFlags = {
 /** The flag of every command that reads a snapshot. The command finds its keys in `context.identity`. */
 export const identityFlag = {
   identity: {
-    ...credentialFile('open encrypted snapshots with the keys in this file of age-keygen', { empty: 'refused' }),
+    ...credentialFile('key file from age-keygen that opens encrypted snapshots', { empty: 'refused' }),
     join: onlyOnce,
   },
 } as const;

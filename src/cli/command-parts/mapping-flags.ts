@@ -10,6 +10,6 @@ export const mappingFlags = (scope = '') =>
     }),
     flatten: bool(
       false,
-      `${scope}make a key of each leaf of nested YAML or JSON, such as /db/host (default: one value in JSON)`,
+      `${scope}turn each nested setting into its own key, such as /db/host (default: store a nested map as one JSON value)`,
     ),
   }) as const;

@@ -6,7 +6,7 @@ export const minFreeFlag = (condition = '') =>
   ({
     minFree: freeText(
       '',
-      `${condition}leave room for this many more snapshots beyond etcd's reserve, such as 2x (0x: no reserve)`,
+      `${condition}keep disk space free for etcd and for this many more snapshots, such as 2x; 0x lets the disk fill`,
       { empty: 'ignored' },
     ),
   }) as const;

@@ -31,8 +31,6 @@ export interface Origin {
   readonly skipHashCheck: boolean;
 }
 
-type Help = Pick<AnyCommand, 'long' | 'examples'>;
-
 interface Twins<Specs extends FlagSpecs, Options> extends Pick<Command<Specs, Options>, 'flags' | 'prints'> {
   readonly name: string;
   /**
@@ -40,8 +38,6 @@ interface Twins<Specs extends FlagSpecs, Options> extends Pick<Command<Specs, Op
    * required, unless --namespace or --kind selects the keys. A pattern is required, and an optional prefix follows it.
    */
   readonly argument: 'key' | 'prefix' | 'pattern';
-  readonly cluster: Help;
-  readonly snapshot: Help;
   /** @param argument the key or the prefix */
   options(argument: string, flags: FlagValues<Specs>, parsed: Arguments): Options;
   run(context: Context, options: Options & Origin): Promise<number | void>;
@@ -86,8 +82,7 @@ export function defineTwins<const Specs extends FlagSpecs, Options>(
   return {
     command: defineCommand<FlagSpecs, Options & Origin>({
       ...common,
-      ...twins.cluster,
-      usage: `[options] ${usage}`,
+      usage: `${usage}`,
       flags: { ...flags, ...timeLimitFlags },
       completions: hasPattern ? [{ words: [] }, 'keys'] : 'keys',
       takesKey: true,
@@ -96,8 +91,7 @@ export function defineTwins<const Specs extends FlagSpecs, Options>(
     }),
     snapshotCommand: defineCommand<FlagSpecs, Options & Origin>({
       ...common,
-      ...twins.snapshot,
-      usage: `[options] <filename|data-dir> ${usage}`,
+      usage: `<filename|data-dir> ${usage}`,
       flags: { ...flags, ...keyFileFlags },
       offline: true,
       options(values, parsed) {

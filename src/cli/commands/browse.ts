@@ -21,11 +21,7 @@ async function checkRevision(
 }
 
 export const command = defineCommand({
-  usage: '[options] [prefix]',
-  long: `Browse keys, values, history, live changes and members in the terminal. Nothing is changed.
-Without a prefix, the levels that all keys share are skipped.
-Press ? for the keyboard shortcuts, and q to quit.`,
-  examples: ['etcdctl browse', 'etcdctl browse /registry/', 'etcdctl browse --rev=1200 /app/'],
+  usage: '[prefix]',
   flags: browserFlags,
   mutatesCluster: false,
   options(flags, { args }) {

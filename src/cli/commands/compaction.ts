@@ -47,8 +47,7 @@ async function run(context: Context, { revision, keep, physical }: Options): Pro
 }
 
 export const command = defineCommand({
-  usage: '[options] [<revision>]',
-  examples: ['etcdctl compaction 1234', 'etcdctl compaction --latest --keep=1000'],
+  usage: '[<revision>]',
   flags,
   mutatesCluster: true,
   prints: () => ['outcome'],

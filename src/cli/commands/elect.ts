@@ -61,7 +61,6 @@ const observerLost = (details: readonly Detail[]): CliError => commandError('ele
 
 export const command = defineCommand({
   usage: '<election-name> [proposal]',
-  examples: ['etcdctl elect scheduler node1', 'etcdctl elect --listen scheduler'],
   flags,
   waits: true,
   prints: () => ['get'],

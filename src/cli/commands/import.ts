@@ -229,23 +229,13 @@ function importReport({ report, leftOut, deleted, changes }: ImportPlan, isDryRu
 }
 
 export const command = defineCommand({
-  usage: '[options] [file]',
-  long: `Write keys from a file or stdin to the cluster: the output of export or of get --prefix -w json, or YAML or JSON that maps keys
-to values. The whole input is checked and compared with the cluster before anything is written, and no concurrent change by
-another client is lost.`,
-  examples: [
-    'etcdctl import keys.jsonl',
-    'etcdctl import keys.jsonl --if-exists=replace --dry-run',
-    'etcdctl import keys.jsonl --from-prefix=/app/ --to-prefix=/copy/',
-    'etcdctl import config.yaml --flatten --to-prefix=/app/',
-    'etcdctl import app.yaml --prune=/app/ --if-exists=replace --dry-run --diff --exit-code',
-  ],
+  usage: '[file]',
   flags: {
     ...mappingFlags(),
     ifExists: string('fail', 'what to do if keys exist: fail, skip or replace', { values: policies, empty: 'invalid' }),
     expiredLeases: string(
       'fail',
-      'what to do with keys whose lease is gone: fail (skip them, exit code 1), skip, or permanent (write without a lease)',
+      'what to do with keys whose lease has ended: fail (leave them out and exit with 1), skip, or permanent (write them without a lease)',
       { values: leasePolicies, empty: 'invalid' },
     ),
     includeLocks: bool(false, 'also import the keys of locks and elections'),

@@ -233,11 +233,6 @@ function failureOf({ code, signal, startError, startHints }: ChildExit, hidesExi
 
 export const command = defineCommand({
   usage: '<lockname> [exec-command arg1 arg2 ...]',
-  examples: [
-    'etcdctl lock migration -- ./migrate.sh',
-    'etcdctl lock migration --ttl=30',
-    'etcdctl lock nightly --no-wait -- ./job.sh',
-  ],
   flags,
   mutatesCluster: true,
   runsLong: true,

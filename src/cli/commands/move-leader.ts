@@ -34,10 +34,9 @@ async function moveAwayFrom(context: Context, text: string): Promise<void> {
 
 export const command = defineCommand({
   usage: '<transferee: ID, name, URL or host>',
-  examples: ['etcdctl move-leader m2', 'etcdctl move-leader --from=m1'],
   flags: {
     from: singleString(
-      'in place of a transferee: if this member leads, hand over to the healthy voter that is least behind',
+      'if this member leads, hand over to the healthy member that is least behind; give no transferee then',
       { completes: 'members', empty: 'refused' },
     ),
   },

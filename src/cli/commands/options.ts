@@ -7,7 +7,6 @@ import { wrappingWidth } from '../io/audience.ts';
 export const optionsCommand = (tool: CommandNode): AnyCommand =>
   defineCommand({
     usage: '',
-    examples: ['etcdctl options'],
     flags: {},
     offline: true,
     options: () => undefined,

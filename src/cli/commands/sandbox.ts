@@ -241,19 +241,7 @@ function tlsOf(
 /** @param start tests pass a fake cluster */
 export const sandboxCommand = (start: StartSandbox): AnyCommand =>
   defineCommand({
-    usage: '[options] [-- command [arg1 arg2 ...]]',
-    examples: [
-      'etcdctl sandbox',
-      'etcdctl sandbox -- npm test',
-      'etcdctl sandbox --size 3 --tls',
-      'etcdctl sandbox --data backup.db',
-    ],
-    long: `Start a temporary etcd cluster and run a command or a shell with etcdctl's variables set for it.
-
-All members run in one process, so the cluster is only for tests and experiments on one machine.
-Without a command, a terminal gets a shell; elsewhere the cluster runs until SIGINT or SIGTERM.
-The command finds etcdctl and etcdutl even if they are not installed; installed versions take precedence.
-The shell reads none of your start-up files, runs this etcdctl, and asks before a change goes to another cluster.`,
+    usage: '[-- command [arg1 arg2 ...]]',
     flags,
     offline: true,
     options: (

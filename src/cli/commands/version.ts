@@ -23,7 +23,6 @@ function describeBuild({ replaces }: Run) {
 export const versionCommand = (tool: string): AnyCommand =>
   defineCommand({
     usage: '',
-    examples: ['etcdctl version', `${tool} --version`, `${tool} version --build`],
     flags: { build: bool(false, 'also print the release number of this build, its commit and the runtime') },
     offline: true,
     prints: () => ['outcome'],

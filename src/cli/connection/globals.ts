@@ -21,30 +21,34 @@ export const endpointList = (initial: string[], usage: string, empty: 'meaningfu
 
 /** The global flags that say which cluster is meant and how to connect to it. A context holds values for them. */
 export const connectionSpecs = {
-  endpoints: endpointList(['127.0.0.1:2379'], 'gRPC endpoints', 'meaningful'),
+  endpoints: endpointList(['127.0.0.1:2379'], 'client URLs of the members, separated by commas', 'meaningful'),
   insecureTransport: bool(true, 'use plaintext for endpoints without a scheme; false uses TLS'),
-  insecureDiscovery: bool(true, 'accept insecure SRV records describing cluster endpoints'),
+  insecureDiscovery: bool(true, 'accept endpoints without TLS from SRV records'),
   insecureSkipTlsVerify: bool(false, 'skip server certificate verification (insecure: only for tests)'),
-  cert: credentialFile('identify secure client using this TLS certificate file', { empty: 'refused' }),
-  key: credentialFile('identify secure client using this TLS key file', { empty: 'refused' }),
-  cacert: credentialFile('verify certificates of TLS-enabled secure servers using this CA bundle', {
+  cert: credentialFile('client certificate for TLS', { empty: 'refused' }),
+  key: credentialFile('private key of --cert', { empty: 'refused' }),
+  cacert: credentialFile('CA that has signed the certificates of the members', {
     empty: 'refused',
   }),
-  authJwtToken: freeText('', 'JWT token used for authentication (--user and --password are then ignored)', {
+  authJwtToken: freeText('', 'log in with this JWT instead of --user and --password', {
     empty: 'meaningful',
   }),
-  user: freeText('', 'username[:password] for authentication (prompt if password is not supplied)', {
+  user: freeText('', 'log in as NAME or NAME:PASSWORD; a missing password is asked for', {
     empty: 'meaningful',
   }),
-  password: freeText('', 'password for authentication (--user is then only the name)', { empty: 'meaningful' }),
-  discoverySrv: freeText('', 'domain name to query for SRV records describing cluster endpoints', {
+  password: freeText('', 'password of --user, which is then only the name', { empty: 'meaningful' }),
+  discoverySrv: freeText('', 'find the endpoints in the SRV records of this domain', {
     short: 'd',
     empty: 'meaningful',
   }),
-  discoverySrvName: freeText('', 'service name to query when using DNS discovery', { empty: 'meaningful' }),
-  kubePod: freeText('', 'connect through kubectl to this etcd pod: [NAMESPACE/]POD, or [NAMESPACE/]auto to find it', {
-    empty: 'invalid',
-  }),
+  discoverySrvName: freeText('', 'name of the service in the SRV records', { empty: 'meaningful' }),
+  kubePod: freeText(
+    '',
+    'connect through kubectl to this etcd pod, given as [NAMESPACE/]POD; "auto" as POD finds a pod',
+    {
+      empty: 'invalid',
+    },
+  ),
   kubeContext: freeText('', "kubectl's context for --kube-pod", { empty: 'ignored' }),
   kubeconfig: credentialFile("kubectl's configuration file for --kube-pod", { empty: 'ignored' }),
   metricsUrls: stringSlice([], 'URLs at which the members serve /metrics, if not at their client URLs', {
@@ -85,11 +89,11 @@ export const globalFlags = {
     values: ['fields', 'json', 'protobuf', 'simple', 'table', 'yaml'],
     empty: 'invalid',
   }),
-  hex: bool(false, 'print byte strings as hex encoded strings'),
-  dialTimeout: duration('2s', 'dial timeout for client connections'),
-  commandTimeout: duration('5s', 'timeout for short running command'),
-  keepaliveTime: duration('2s', 'keepalive time for client connections'),
-  keepaliveTimeout: duration('6s', 'keepalive timeout for client connections'),
+  hex: bool(false, 'print keys and values in hexadecimal'),
+  dialTimeout: duration('2s', 'how long to wait for a connection'),
+  commandTimeout: duration('5s', 'how long to wait for the result of a short command'),
+  keepaliveTime: duration('2s', 'ping a silent connection after this time'),
+  keepaliveTimeout: duration('6s', 'close a connection if its ping gets no answer within this time'),
   maxRequestBytes: int(0, 'largest request that is sent, in bytes (0 means 2097152)'),
   maxRecvBytes: int(0, 'largest response that is accepted, in bytes (0 means 2147483647)'),
   context: string('', 'connect with this context (see etcdctl context ls); "" uses no context', {

@@ -16,7 +16,7 @@ type EmptyValue = 'meaningful' | 'ignored' | 'refused' | 'invalid';
  * milliseconds), bigint (int64, uint64) or string[] (stringSlice).
  */
 export interface FlagSpec<T> {
-  /** The type's name in pflag's help: bool, string, int, uint, duration, strings. */
+  /** The name of the type in pflag: bool, string, int, uint, duration, strings. */
   readonly typeName: string;
   readonly default: T;
   /** The default as shown in the help; empty to show none. */

@@ -1,51 +1,68 @@
-import { utf8Encode } from '../../base/index.ts';
+/** How the help, the man pages and the reference show a flag. */
 import { flagName } from './names.ts';
 import type { FlagSpec, FlagSpecs } from './spec.ts';
 
-/**
- * Formats the flags for help texts like pflag: one flag per line, sorted by name, with aligned
- * descriptions. The result is empty or ends with a line feed.
- */
-export function flagUsages(specs: FlagSpecs): string {
-  const lines = flagLines(specs);
-  const width = Math.max(0, ...lines.map((line) => byteLength(line.head)));
-  return lines
-    .map(({ head, text }) => {
-      const gap = ' '.repeat(width - byteLength(head) + 3);
-      return `${head}${gap}${text.replaceAll('\n', `\n${' '.repeat(width + 3)}`)}\n`;
-    })
-    .join('');
-}
-
-/** The flags, sorted by name, for a caller that lays them out itself. */
-export const flagLines = (specs: FlagSpecs): FlagLine[] =>
-  Object.entries(specs)
-    .map(([key, spec]) => flagLine(flagName(key), spec))
-    .sort((a, b) => (a.name < b.name ? -1 : 1));
-
-interface FlagLine {
+export interface FlagLine {
   readonly name: string;
+  /** The flag with its shorthand and its placeholder. */
   readonly head: string;
   readonly text: string;
 }
 
-function flagLine(name: string, spec: FlagSpec<unknown>): FlagLine {
-  const { placeholder, usage } = takePlaceholder(spec);
-  const label = spec.short === undefined ? `      --${name}` : `  -${spec.short}, --${name}`;
-  return {
-    name,
-    head: placeholder === '' ? label : `${label} ${placeholder}`,
-    text: spec.defaultText === '' ? usage : `${usage} (default ${spec.defaultText})`,
-  };
-}
+/** The flags in the order of their table, for a caller that lays them out. */
+export const flagLines = (specs: FlagSpecs): FlagLine[] =>
+  Object.entries(specs).map(([key, spec]) => {
+    const name = flagName(key);
+    const label = spec.short === undefined ? `      --${name}` : `  -${spec.short}, --${name}`;
+    return {
+      name,
+      head: `${label} ${placeholderOf(key, spec)}`.trimEnd(),
+      text: spec.defaultText === '' ? spec.usage : `${spec.usage} (default ${spec.defaultText})`,
+    };
+  });
 
-/** Returns the placeholder for the value: the word in back quotes in the usage text, or else the type's name. */
-function takePlaceholder(spec: FlagSpec<unknown>): { placeholder: string; usage: string } {
-  const word = /`([^`]*)`/.exec(spec.usage)?.[1];
-  if (word !== undefined) return { placeholder: word, usage: spec.usage.replace(`\`${word}\``, () => word) };
-  return { placeholder: spec.typeName === 'bool' ? '' : spec.typeName, usage: spec.usage };
-}
+/** The placeholders that the name of a flag decides. The first match counts. */
+const BY_NAME: readonly (readonly [name: RegExp, placeholder: string])[] = [
+  [/(^dir|-dir|-root)$/, 'DIR'],
+  [/(endpoints|urls|peers)$/, 'URLS'],
+  [/(prefix|^prune)$/, 'PREFIX'],
+  [/^undo-rev$/, 'REVS'],
+  [/(^rev|-rev)$/, 'REV'],
+  [/(version|^upgrade-to)$/, 'VERSION'],
+  [/password$/, 'PASSWORD'],
+  [/user(name)?$/, 'USER'],
+  [/token$/, 'TOKEN'],
+  [/^(peer|initial-cluster)$/, 'NAME=URL'],
+  [/^keep-within$/, 'DURATION'],
+  [/^(min-free|quota-backend-bytes)$/, 'SIZE'],
+  [/^max-usage$/, 'PERCENT'],
+  [/^write-out$/, 'FORMAT'],
+  [/^discovery-srv$/, 'DOMAIN'],
+  [/^(as|name|kube-pod|kube-context|local-member|discovery-srv-name|fetch-image)$/, 'NAME'],
+];
 
-function byteLength(text: string): number {
-  return utf8Encode(text).length;
+const BY_COMPLETION = {
+  contexts: 'NAME',
+  files: 'FILE',
+  keys: 'KEY',
+  kinds: 'KINDS',
+  leases: 'ID',
+  members: 'MEMBER',
+  namespaces: 'NAME',
+  nothing: undefined,
+} as const;
+
+const BY_TYPE: Readonly<Record<string, string>> = {
+  int: 'N',
+  uint: 'N',
+  duration: 'DURATION',
+  time: 'TIME',
+  strings: 'LIST',
+};
+
+/** Returns the word that stands for a flag's value, such as `FILE`. It is empty for a switch. */
+export function placeholderOf(key: string, { typeName, completes = 'nothing', values }: FlagSpec<unknown>): string {
+  if (typeName === 'bool') return '';
+  const named = BY_NAME.find(([pattern]) => pattern.test(flagName(key)))?.[1];
+  return named ?? BY_COMPLETION[completes] ?? BY_TYPE[typeName] ?? (values ? 'WORD' : 'TEXT');
 }

@@ -24,8 +24,6 @@ export interface CommandNode {
   readonly children?: readonly CommandNode[];
   /** Only set on the root: whether `ETCDCTL_*` variables can set its flags. */
   readonly readsVariables?: boolean;
-  /** Only set on the root: the end of its help, which is what stays on a newcomer's screen. */
-  readonly firstSteps?: { readonly connecting?: string; readonly examples: readonly string[] };
   /** Flags that all subcommands inherit. */
   readonly persistentFlags?: FlagSpecs;
 }

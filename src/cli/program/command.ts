@@ -1,4 +1,3 @@
-import { type Advice } from '../../base/index.ts';
 import type { Context } from './context.ts';
 import type { FlagSpecs, FlagValues } from '../flags/index.ts';
 import type { OutputUse } from '../io/io.ts';
@@ -60,15 +59,8 @@ export type CompletionSource = ClusterNames | 'contexts' | 'kinds' | { readonly 
  * everything else.
  */
 interface CommandBase<Specs extends FlagSpecs, Options> extends TargetTraits {
-  /** The usage line after the command's path, e.g. `[options] <key> [range_end]`. */
+  /** The usage line after the command's path, e.g. `<key> [range_end]`. The rest of the help is in `help/pages`. */
   readonly usage: string;
-  /** The paragraph above the usage in the help text. The default is the summary from the command tree. */
-  readonly long?: string;
-  /**
-   * Complete command lines for the help text and the man page, e.g. `etcdctl get --prefix /app/`. The first plain
-   * example is also run by the tests that cover all commands (see CONTRIBUTING.md).
-   */
-  readonly examples: readonly Advice[];
   readonly flags: Specs;
   /** The responses that the command prints. An unsupported output format is rejected before any request is sent. */
   readonly prints?: (options: Options) => readonly PrinterMethod[];

@@ -26,18 +26,21 @@ import { withUsageHint, WORD_HINT } from './help/usage-hint.ts';
 export async function failCommand(given: CommandLine, error: unknown, hasOptions: boolean): Promise<number> {
   const line = hasOptions ? given : withTypedTarget(withoutTarget(given));
   line.metrics?.end(ExitCode.Error, error);
-  const explained = showsRemarks(line) ? withExample(line, error, hasOptions) : error;
+  const explained = showsRemarks(line) ? await withExample(line, error, hasOptions) : error;
   return report(line, line.selected, withWordHint(line, withMetricsHint(line, explained)));
 }
 
 /** Adds the command's first example to the error for a missing argument. */
-function withExample({ adviser, command, args }: CommandLine, error: unknown, hasOptions: boolean): unknown {
+async function withExample(line: CommandLine, error: unknown, hasOptions: boolean): Promise<unknown> {
+  const { adviser, command, selected, args } = line;
   if (!(error instanceof CliError) || (hasOptions && error.details.length > 0)) return error;
   if (error.exitCode !== ExitCode.BadArgs && !error.showUsage) return error;
   const given = args.length;
   const isMissing = given < argumentCount(command.usage).least || (given === 0 && error.message.includes('argument'));
-  const [example] = command.examples;
-  if (!isMissing || example === undefined) return error;
+  if (!isMissing) return error;
+  const { pageOf } = await import('./help/pages/index.ts');
+  const example = pageOf(selected.path).examples[0]?.[1];
+  if (example === undefined) return error;
   const shown = adviser.printing.lacksTarget && !command.offline ? exampleWithoutTarget(example) : example;
   const details = [...error.details, advice`for example: ${shown}`];
   return new CliError(error.exitCode, error.message, { details, showUsage: error.showUsage, cause: error });

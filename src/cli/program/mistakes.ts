@@ -14,8 +14,8 @@ import { strayEndpoints } from './target/unchecked-endpoints.ts';
 
 type Words = Pick<Arguments, 'args' | 'argsBeforeDash'>;
 
-/** The parts of a usage line that are no arguments: placeholders for flags, a flag with its value, and a remark. */
-const NO_ARGUMENT = /\[(options|connection flags|--)\]|--[\w-]+[ =][<{].*?[>}]|\(.*\)/g;
+/** The parts of a usage line that are no arguments: `[--]`, a flag with its value, and a remark. */
+const NO_ARGUMENT = /\[--\]|--[\w-]+[ =][<{].*?[>}]|\(.*\)/g;
 
 const argumentNames = (usage: string): readonly string[] =>
   usage.replace(NO_ARGUMENT, '').match(/\[.*?\]|<.*?>/g) ?? [];

@@ -61,7 +61,7 @@ export const hasOptionsCommand = (tool: CommandNode | undefined): boolean =>
 
 /** The `--help` flag, which every command has. */
 export const helpFlag = (name: string): { readonly help: FlagSpec<boolean> } => ({
-  help: bool(false, `help for ${name}`, { short: 'h' }),
+  help: bool(false, `show the help of ${name}`, { short: 'h' }),
 });
 
 const versionFlag = { version: bool(false, 'print the version') };

@@ -32,7 +32,6 @@ export const connector =
     const io = { ...start.io, env };
     const command = defineCommand({
       usage: '',
-      examples: [],
       flags: {},
       mutatesCluster: changes,
       options: () => flags.has('onlyEndpoints') || Boolean(env[variableName('onlyEndpoints')]),

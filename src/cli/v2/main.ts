@@ -18,6 +18,7 @@ import { v2Commands } from './commands/index.ts';
 import { connector } from './connect.ts';
 import { reportFailure } from './failures.ts';
 import { v2Globals } from './globals.ts';
+import { wrappingWidth } from '../io/audience.ts';
 import { helpText } from './help.ts';
 import { takeArguments, takeLeadingFlags, type Typed } from './parse.ts';
 import { withV3Hint } from './v3-hint.ts';
@@ -95,7 +96,7 @@ async function runCommand(
   });
   if (command === undefined || typed.get('help') === true) {
     if (meansSnapshot(start, name)) io.stdout.write(`${SAVE_INSTEAD}\n\n`);
-    return io.stdout.write(helpText(v2Commands, name, adviser.text));
+    return io.stdout.write(helpText(v2Commands, name, adviser.text, wrappingWidth(io.stdout)));
   }
   const isGoFlag = (key: string): boolean => key !== 'yes' && (key in v2Globals || key in command.flags);
   const isLenient = !isPersonAtShell(io) && [...typed.keys()].every(isGoFlag);

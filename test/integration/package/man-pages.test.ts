@@ -3,8 +3,7 @@ import { expect, it } from 'vitest';
 import { etcdctlTree } from '../../../src/cli/etcdctl-tree.ts';
 import { flagName } from '../../../src/cli/flags/index.ts';
 import { writeManPages } from '../../../tools/release/man-pages.ts';
-import { textOf } from '../../support/advice.ts';
-import { allCommands } from '../../support/command-tree.ts';
+import { allCommands, examplesOf } from '../../support/command-tree.ts';
 import { temporaryFolder } from '../../support/temporary-folder.ts';
 
 it('groff renders a man page for each command without warnings, with examples that can be copied', async (context) => {
@@ -20,9 +19,10 @@ it('groff renders a man page for each command without warnings, with examples th
   });
   context.skip(error?.message.includes('ENOENT') === true, 'groff is not installed');
   expect(stderr).toBe('');
-  const texts = commands.flatMap(([, { examples, flags }]) => [
-    ...examples.flatMap((example) => textOf(example).split('\n')),
+  const texts = commands.flatMap(([name, { flags }]) => [
+    ...examplesOf(name),
     ...Object.keys(flags).map((key) => `--${flagName(key)}`),
   ]);
+  texts.push('# Back up once', 'Backups to keep, with --dir (default: all)');
   expect(texts.filter((text) => !stdout.includes(text))).toEqual([]);
 });

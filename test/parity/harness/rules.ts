@@ -158,16 +158,19 @@ export function normalise(text: string, names: readonly RuleName[], surroundings
   return rules.reduce((current, rule) => rule(current, surroundings), text);
 }
 
-/** Extracts the usage line, the command names, and each flag's name, type and default. */
+/** Extracts the usage line, the command names, and each flag's name and default, and whether it takes a value. */
 function helpFacts(text: string): string {
   const usage = /^Usage:\n\s+(.*)/m.exec(text)?.[1]?.replace(' [options]', '');
   if (usage === undefined && !text.startsWith('The following options')) return text;
   const entries = text
     .replace(/^Examples:\n.*?\n\n/ms, '')
-    .matchAll(/^\s+(?:-\w, )?(--[a-z][a-z-]*(?: [a-z]+)?|[a-z]+(?:-[a-z]+)?) .*?(\(default .*\))?$/gm);
-  return [usage, ...[...entries].map(([, name, value]) => [name, value].filter(Boolean).join(' '))]
-    .filter((fact) => fact !== 'etcdctl')
-    .join('\n');
+    .matchAll(/^\s+(?:-\w, )?(?:(--[a-z][a-z-]*)( [A-Za-z=]+)?|([a-z]+(?:-[a-z]+)?)) .*?(\(default .*\))?$/gm);
+  const facts = Array.from(entries, ([, flag, placeholder, command, value]) =>
+    [flag ?? command, placeholder && 'VALUE', value].filter(Boolean).join(' '),
+  ).filter((fact) => fact !== 'etcdctl');
+  // Our flags stand in groups, and Go's in the order of the alphabet.
+  const { flags = [], commands = [] } = Object.groupBy(facts, (fact) => (fact.startsWith('--') ? 'flags' : 'commands'));
+  return [usage, ...commands, ...flags.toSorted()].join('\n');
 }
 
 function near(whole: string, ttl: string, left: string, replacement: string): string {

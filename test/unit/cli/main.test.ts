@@ -206,10 +206,10 @@ describe('help', () => {
       const headings = ['Key-value', 'Cluster maintenance', 'Concurrency', 'Authentication', 'Utility'];
       expect(out.match(/^\w[\w-]*( \w+)? commands$/gm)).toEqual(headings.map((heading) => `${heading} commands`));
       expect(out).toContain(
-        '\nUse "etcdctl [command] --help" for more information about a command.\nUse "etcdctl options" for a list of global command-line options (applies to all commands).\n',
+        '\nFor the help of a command, run "etcdctl COMMAND --help".\nFor the flags that all commands take, run "etcdctl options".\n',
       );
       expect(out).toMatch(
-        /\nTo connect:\n[^]*--endpoints[^]*--local[^]*\n\nExamples:\n(?: {2}.*etcdctl .*\n){3}\nManual:/,
+        /\nTo connect:\n[^]*--endpoints[^]*--local[^]*\n\nExamples:\n(?: {2}# .*\n {2}.*etcdctl .*\n){3}\nManual:/,
       );
     },
   );
@@ -230,8 +230,8 @@ describe('help', () => {
     async (argv) => {
       const { code, out } = await runCli(argv, undefined);
       expect(code).toBe(0);
-      expect(out).toContain('Usage:\n  etcdctl get [options] <key> [range_end] [flags]\n\nExamples:\n');
-      expect(out).toContain('\n\nFlags:\n      --consistency string ');
+      expect(out).toContain('Usage:\n  etcdctl get <key> [range_end] [flags]\n\nExamples:\n');
+      expect(out).toContain('\n\nFlags:\n      --prefix ');
       expect(out).not.toContain('--endpoints');
     },
   );
@@ -256,16 +256,16 @@ describe('help', () => {
     expect(group('Concurrency')).toEqual(['elect', 'lock']);
   });
 
-  it('the help shows a flag inherited from a parent command under Global Flags', async () => {
+  it('the help shows a flag inherited from a parent command among the flags of the command', async () => {
     const { out } = await runCli(['endpoint', 'hashkv', '--help'], undefined);
-    expect(out).toMatch(/Flags:\n {2}-h, --help .*\n {6}--rev int .*\n\nGlobal Flags:\n {6}--cluster /);
+    expect(out).toMatch(/\nFlags:\n {6}--cluster .*\n {6}--rev REV .*\n {2}-h, --help /);
   });
 
   it('etcdctl options lists the global flags', async () => {
     const { code, out } = await runCli(['options', '-w', 'nonsense'], undefined);
     expect(code).toBe(0);
     expect(
-      out.startsWith('The following options can be passed to any command:\n\n      --auth-jwt-token string '),
+      out.startsWith('The following options can be passed to any command:\n\nFlags:\n  -w, --write-out FORMAT '),
     ).toBe(true);
     expect(out.match(/^ {2}(-\w,| {3}) --[\w-]+/gm)).toHaveLength(31);
   });

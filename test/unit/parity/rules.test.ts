@@ -98,7 +98,7 @@ const EXAMPLES: Readonly<Record<RuleName, readonly (readonly [before: string, af
   help: [
     [
       'Reads.\n\nUsage:\n  etcdctl get [options] <key> [flags]\n\nFlags:\n  -h, --help      help for get\n      --rev int   x (default 0)\n',
-      'etcdctl get <key> [flags]\n--help\n--rev int (default 0)',
+      'etcdctl get <key> [flags]\n--help\n--rev VALUE (default 0)',
     ],
     [
       'Usage:\n  etcdctl [command]\n\nX\n  get         Gets\n  make-mirror makes\n',
@@ -106,7 +106,7 @@ const EXAMPLES: Readonly<Record<RuleName, readonly (readonly [before: string, af
     ],
     [
       'The following options can be passed:\n\n  -w, --write-out string   prose (default "simple")\n',
-      '\n--write-out string (default "simple")',
+      '\n--write-out VALUE (default "simple")',
     ],
     ['', ''],
     ['Error: x\n', 'Error: x\n'],

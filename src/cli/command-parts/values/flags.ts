@@ -44,7 +44,7 @@ export const objectFlags = {
   fieldManagers: bool(false, 'print a shell script that restores the field managers, to run after --manifest'),
   kubernetesVersion: freeText(
     '',
-    'the release of Kubernetes that gets the output of --manifest, such as 1.16 (default: the stored release)',
+    'write --manifest for this Kubernetes release, such as 1.16 (default: the release of the stored cluster)',
     {
       empty: 'refused',
     },

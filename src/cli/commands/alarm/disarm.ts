@@ -4,7 +4,6 @@ import { exactly } from '../../command-parts/arguments.ts';
 
 export const command = defineCommand({
   usage: '',
-  examples: ['etcdctl alarm disarm'],
   flags: {},
   mutatesCluster: true,
   prints: () => ['alarm'],

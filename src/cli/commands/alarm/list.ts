@@ -3,7 +3,6 @@ import { exactly } from '../../command-parts/arguments.ts';
 
 export const command = defineCommand({
   usage: '',
-  examples: ['etcdctl alarm list'],
   purpose: 'health',
   mutatesCluster: false,
   flags: {},

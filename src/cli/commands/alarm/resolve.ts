@@ -168,11 +168,7 @@ async function explain(
 }
 
 export const command = defineCommand({
-  usage: '[options]',
-  examples: ['etcdctl alarm resolve --dry-run', 'etcdctl alarm resolve --keep=1000'],
-  long: `End a NOSPACE alarm, so that etcd accepts writes again: compact the history, defragment one member after the
-other, and disarm the alarm. Steps that are not needed are left out.
-Watches that start at a compacted revision are cancelled.`,
+  usage: '',
   flags,
   prints: () => ['line', 'report'],
   options: ({ dryRun, keep, maxUsage }, parsed) => {

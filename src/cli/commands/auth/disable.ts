@@ -3,7 +3,6 @@ import { exactly } from '../../command-parts/arguments.ts';
 
 export const command = defineCommand({
   usage: '',
-  examples: ['etcdctl auth disable --user=root'],
   flags: {},
   mutatesCluster: true,
   prints: () => ['outcome'],

@@ -1,7 +1,6 @@
 import { type AuthApi, type CallBounds, failedWith } from '../../../client/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import { exactly } from '../../command-parts/arguments.ts';
-import { chain } from '../../../base/advice/printed-chain.ts';
 
 /** Enables authentication. If the root user lacks the root role, grants it first, as etcdctl does. */
 async function enable(auth: AuthApi, bounds: CallBounds): Promise<void> {
@@ -25,7 +24,6 @@ async function addRootRole(auth: AuthApi, bounds: CallBounds): Promise<void> {
 
 export const command = defineCommand({
   usage: '',
-  examples: [chain('etcdctl user add root', 'etcdctl auth enable')],
   flags: {},
   mutatesCluster: true,
   prints: () => ['outcome'],

@@ -25,7 +25,6 @@ async function statusByLogin(
 
 export const command = defineCommand({
   usage: '',
-  examples: ['etcdctl auth status'],
   mutatesCluster: false,
   flags: {},
   prints: () => ['authStatus'],

@@ -95,9 +95,7 @@ async function memory(context: Context, when: 'before' | 'after'): Promise<numbe
 }
 
 export const command = defineCommand({
-  usage: '[options]',
-  examples: ['etcdctl check datascale --load=s'],
-  long: 'Measure the memory that a workload takes on the server of the first endpoint.',
+  usage: '',
   flags,
   mutatesCluster: true,
   runsLong: true,

@@ -45,8 +45,7 @@ async function run(context: Context, { model, flags }: Options): Promise<number>
 }
 
 export const command = defineCommand({
-  usage: '[options]',
-  examples: ['etcdctl check perf --load=m'],
+  usage: '',
   flags,
   mutatesCluster: true,
   runsLong: true,

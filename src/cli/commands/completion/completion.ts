@@ -9,13 +9,6 @@ import { completionScripts, shells } from './scripts.ts';
 export const completionCommand = (tool: string): AnyCommand =>
   defineCommand({
     usage: '[bash|zsh|fish|powershell]',
-    examples: ['eval "$(command etcdctl completion bash)"'],
-    long: `Print a completion script for a shell. To load it:
-
-  bash:        eval "$(command ${tool} completion bash)"
-  zsh:         eval "$(command ${tool} completion zsh)"
-  fish:        command ${tool} completion fish | source
-  powershell:  ${tool} completion powershell | Out-String | Invoke-Expression`,
     flags: {},
     offline: true,
     completions: { words: shells },

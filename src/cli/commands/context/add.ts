@@ -286,19 +286,7 @@ function warnOfFiles(context: Context, { cacert, cert, key, kubePod }: Connectio
 }
 
 export const command = defineCommand({
-  usage: '<name> [alias] [connection flags]',
-  long: `Add a context, or replace one: a name for the endpoints and certificates of a cluster.
-
-Without flags and ETCDCTL_ variables it takes the settings of this node's member, as --local
-does. An alias is read, not run; --from=alias reads it from stdin. --from=context changes only what
-the flags name. --fetch-certificates needs only a kubeconfig.`,
-  examples: [
-    'etcdctl context add prod --endpoints=10.0.0.1:2379 --cacert=ca.crt --cert=client.crt --key=client.key',
-    'etcdctl context add prod --local --discover --protected',
-    'etcdctl context add prod --fetch-certificates --protected',
-    'etcdctl context add prod --kube-pod=kube-system/etcd-master-1 --cacert=ca.crt --cert=client.crt --key=client.key',
-    `etcdctl context add prod 'alias e="etcdctl --cacert=ca.crt --endpoints=10.0.0.1:2379"'`,
-  ],
+  usage: '<name> [alias]',
   flags,
   offline: true,
   prints: () => ['outcome'],

@@ -6,7 +6,6 @@ import { informOfVariables } from './variables.ts';
 
 export const command = defineCommand({
   usage: '',
-  examples: ['etcdctl context ls'],
   flags: {},
   offline: true,
   prints: () => ['report'],

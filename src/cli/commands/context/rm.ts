@@ -4,7 +4,6 @@ import { only } from '../../command-parts/arguments.ts';
 
 export const command = defineCommand({
   usage: '<name>',
-  examples: ['etcdctl context rm staging'],
   flags: {},
   completions: 'contexts',
   offline: true,

@@ -8,8 +8,6 @@ import { informOfVariables } from './variables.ts';
 
 export const command = defineCommand({
   usage: '[name]',
-  examples: ['etcdctl context show', 'etcdctl context show prod -w json'],
-  long: 'Show the settings of a context (by default, the current context). Secrets are masked.',
   flags: { context: globalFlags.context },
   completions: 'contexts',
   offline: true,

@@ -68,8 +68,6 @@ async function localPart(io: Io, flags: GlobalValues): Promise<Pick<Destination,
 
 export const command = defineCommand({
   usage: '<name>',
-  examples: ['etcdctl context use prod', 'etcdctl context use ""'],
-  long: 'Set the current context. Commands use it unless a flag or variable sets the connection. Pass "" to clear it.',
   flags: {},
   completions: 'contexts',
   offline: true,

@@ -10,14 +10,10 @@ import { run } from './run.ts';
 
 const policies = ['fail', 'skip', 'replace'] as const;
 
-export function defineCopy({
-  isMove,
-  ...help
-}: Pick<AnyCommand, 'long' | 'examples'> & { isMove: boolean }): AnyCommand {
+export function defineCopy({ isMove }: { isMove: boolean }): AnyCommand {
   const [name, verb] = isMove ? ['mv', 'move'] : ['cp', 'copy'];
   return defineCommand({
-    ...help,
-    usage: '[options] <source> <target>',
+    usage: '<source> <target>',
     completions: ['keys', 'keys'],
     flags: {
       prefix: bool(false, `${verb} all keys that begin with the source, and replace that beginning with the target`),
@@ -26,7 +22,7 @@ export function defineCopy({
         empty: 'invalid',
       }),
       ...renamingGuardFlags,
-      dryRun: bool(false, 'make the checks and print the numbers of keys, but change nothing'),
+      dryRun: bool(false, 'run the checks and count the keys, but change nothing'),
     },
     mutatesCluster: ({ dryRun }) => !dryRun,
     runsLong: true,

@@ -71,7 +71,6 @@ const onlineFlags = {
 
 export const command = defineCommand({
   usage: '',
-  examples: ['etcdctl defrag --cluster', 'etcdctl defrag --cluster --min-free=100MiB,45% --dry-run'],
   flags,
   prints: () => ['line', 'report'],
   options: ({ minFree, maxUsage, moveLeader, waitBetween, dryRun, ...rest }, { given }): Options => {

@@ -60,7 +60,7 @@ const allFlags = {
   ...delFlags,
   ...globFlag,
   ...conditionFlags,
-  saveFirst: filePath('first save and verify a snapshot in this file, and delete only if it has the present values', {
+  saveFirst: filePath('first save and verify a snapshot in this file, and delete only keys whose values it has', {
     empty: 'refused',
     emptyError: '--save-first needs a filename',
   }),
@@ -168,14 +168,7 @@ async function hintAtMeaning(context: Context, range: KeyRange): Promise<void> {
 }
 
 export const command = defineCommand({
-  usage: '[options] <key> [range_end]',
-  examples: [
-    'etcdctl del /app/name',
-    'etcdctl del /app/ --prefix --dry-run',
-    'etcdctl del /app/ --prefix --prev-kv',
-    "etcdctl del '/jobs/*/tmp' --glob --dry-run --prev-kv",
-    'etcdctl del /app/owner --if-value=host1',
-  ],
+  usage: '<key> [range_end]',
   completions: 'keys',
   flags: allFlags,
   takesKey: true,

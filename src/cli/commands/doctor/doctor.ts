@@ -39,11 +39,10 @@ import { connectionError, namesCause } from './connection-error.ts';
 import { givenRecords } from './given-log.ts';
 import { localDoctorCommand } from './local-hint.ts';
 import { doctorTarget } from './metrics-target.ts';
-import { pipeline } from '../../../base/advice/printed-chain.ts';
 import { advice, askedFlags, warning } from '../../../base/index.ts';
 
 const flags = {
-  hash: bool(false, "compare the members' data even where that is not cheap (reads each entire database)"),
+  hash: bool(false, "always compare the members' data, even if each member must read its whole database"),
   objects: bool(false, "check Kubernetes' objects and namespaces too (reads all their values)"),
   encryptionConfig: filePath(
     "file with the API server's EncryptionConfiguration, to test its keys; implies --objects",
@@ -293,33 +292,13 @@ function checkOf<Name extends string>(text: string, names: readonly Name[]): Nam
 }
 
 export const command = defineCommand<typeof flags, Options>({
-  usage: '[options]',
-  examples: [
-    'etcdctl doctor',
-    'etcdctl doctor --local',
-    pipeline('journalctl -u etcd -o json', 'etcdctl doctor --log -'),
-    'etcdctl doctor --hash --strict',
-    'etcdctl doctor --objects --encryption-config=/etc/kubernetes/encryption.yaml',
-    'etcdctl doctor --metrics-urls=http://127.0.0.1:2381 --skip=disk',
-    'etcdctl doctor --only=certificates -w json',
-    'etcdctl doctor -w prometheus',
-    'etcdctl doctor --local --upgrade-to=3.6',
-  ],
+  usage: '',
   endpointUse: 'compared',
   surveysMembers: true,
   purpose: 'health',
   isCheck: () => true,
   mutatesCluster: false,
   needsNoCluster: ({ isLogOnly }) => isLogOnly,
-  long: `Check all members of the cluster, and suggest a fix for each finding. Nothing is changed.
-A check that the cluster's setup does not allow is skipped, with the reason and how to enable it.
-With --local, the check "node" compares this node's process, definition and data directory with the member list.
-With --local or --kube-pod, the check "log" reads etcd's log, and tells how its last runs ended.
-With --log, explain a log of etcd in any common form. Without --local, nothing else is checked.
-With --upgrade-to, also check the next step of the upgrade; it needs --local to read a member's settings.
-With -w prometheus, print metrics for node_exporter's textfile collector, also if the run fails.
-
-Exit codes: 0 no failure, 1 a failure or something that could not be checked, 2 no member could be reached.`,
   flags,
   prints: () => ['report', 'colours'],
   metrics: (request) => ({ prefix: 'etcdctl_doctor', target: doctorTarget(request) }),

@@ -3,7 +3,6 @@ import { defineCommand } from '../../program/command.ts';
 
 export const command = defineCommand({
   usage: '',
-  examples: ['etcdctl downgrade cancel'],
   flags: {},
   mutatesCluster: true,
   prints: () => ['downgradeCancel'],

@@ -4,7 +4,6 @@ import { targetVersion } from './target-version.ts';
 
 export const command = defineCommand({
   usage: '<TARGET_VERSION>',
-  examples: ['etcdctl downgrade validate 3.6'],
   purpose: 'verdict',
   mutatesCluster: false,
   flags: {},

@@ -101,23 +101,6 @@ async function measureCluster(context: Context, options: Options): Promise<Usage
 export const { command, snapshotCommand } = defineTwins({
   name: 'du',
   argument: 'prefix',
-  cluster: {
-    long: `Show the size and number of the keys under a prefix, largest first: by the next level of their names, or by the
-namespace or kind of Kubernetes' objects. The keys are read from a follower in pages, all at one revision.
-Without a prefix, the levels that all keys share are skipped.`,
-    examples: [
-      'etcdctl du',
-      'etcdctl du /registry/ --by=namespace',
-      'etcdctl du --kind=secrets',
-      'etcdctl du --history --depth=2',
-    ],
-  },
-  snapshot: {
-    long: `Show the size and number of the keys below a prefix in a snapshot or data directory, grouped by the next part of their
-names, and the total. Old revisions of keys are only counted with --history. With --history, --by=namespace or --by=kind, the largest
-groups come first. On a terminal and without a prefix, the levels that all keys share are skipped.`,
-    examples: ['etcdctl snapshot du backup.db /registry/'],
-  },
   flags,
   prints: () => ['report', 'fields'],
   options(prefix, values, parsed): Request {

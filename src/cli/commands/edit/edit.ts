@@ -150,10 +150,7 @@ function editReport(facts: EditJson): Report {
 }
 
 export const command = defineCommand({
-  usage: '[options] <key>',
-  long: `Change a value in the editor that VISUAL or EDITOR names. The key keeps its lease, and is written only if no other client has
-changed it meanwhile. If it cannot be written, your text is kept in a file.`,
-  examples: ['etcdctl edit /app/config', 'etcdctl edit /app/config --dry-run'],
+  usage: '<key>',
   completions: 'keys',
   flags: { dryRun: bool(false, 'run the editor and check the text, but write nothing') },
   takesKey: true,

@@ -30,8 +30,7 @@ async function run(context: Context, { wholeCluster, revision }: Options): Promi
 }
 
 export const command = defineCommand({
-  usage: '[options]',
-  examples: ['etcdctl endpoint hashkv --cluster'],
+  usage: '',
   endpointUse: 'each',
   surveysMembers: true,
   purpose: 'health',

@@ -186,13 +186,7 @@ async function checkTargets(
 }
 
 export const command = defineCommand<typeof flags, Options>({
-  usage: '[options]',
-  examples: [
-    'etcdctl endpoint health',
-    'etcdctl endpoint health --cluster --wait=2m',
-    'etcdctl endpoint health --quorum --exit-codes',
-    'etcdctl endpoint health --quorum --without=m1',
-  ],
+  usage: '',
   endpointUse: 'all',
   surveysMembers: true,
   purpose: 'health',

@@ -87,8 +87,7 @@ function columnOf(text: string): StatusColumn {
 }
 
 export const command = defineCommand<typeof flags, Options>({
-  usage: '[options]',
-  examples: ['etcdctl endpoint status --cluster -w table'],
+  usage: '',
   endpointUse: 'each',
   surveysMembers: true,
   purpose: 'health',

@@ -71,23 +71,12 @@ async function exportYaml(context: Context, options: ExportOptions): Promise<voi
 }
 
 export const command = defineCommand({
-  usage: '[options] [prefix]',
+  usage: '[prefix]',
   completions: 'keys',
   takesKey: true,
   purpose: 'save',
   isCheck: ({ other }: Options) => other !== undefined,
   mutatesCluster: false,
-  long: `Write all keys, or the keys below a prefix, to stdout as JSON Lines, at a single revision. etcdctl import reads this format.
-Keys with a lease include the lease's time to live. A file written with --decode cannot be imported.
-With -w yaml, it writes a map of keys to values for keeping in git, and leaves out the keys with a lease.
-A comparison marks keys that only the other cluster has with +, keys that it lacks with -, and other values with ~. It exits
-with 0 only if it has read two different clusters, and their keys and values are the same. Differences give 8.`,
-  examples: [
-    'etcdctl export /app/ >keys.jsonl',
-    'etcdctl export /shop/ -w yaml >shop.yaml',
-    'etcdctl export /registry/configmaps/ --decode --rev=1200',
-    'etcdctl export /app/ --compare-context=staging',
-  ],
   prints: ({ other }: Options) => (other === undefined ? [] : ['line', 'report', 'fields']),
   flags: {
     ...prefixFlag,

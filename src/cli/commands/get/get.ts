@@ -29,7 +29,10 @@ import { isPlain, rangeMethod, rangePrinter } from '../../command-parts/values/p
 import { showsRemarks } from '../../io/audience.ts';
 
 export const getFlags = {
-  consistency: string('l', 'Linearizable(l) or Serializable(s)', { values: ['l', 's'], empty: 'invalid' }),
+  consistency: string('l', 'l (linearizable) needs a quorum; s (serializable) does not, but may read stale data', {
+    values: ['l', 's'],
+    empty: 'invalid',
+  }),
   order: string('', 'order of results: ASCEND or DESCEND (ASCEND by default)', {
     values: ['ASCEND', 'DESCEND'],
     empty: 'meaningful',
@@ -211,17 +214,8 @@ async function getObjects(context: Context, options: Options): Promise<boolean> 
 }
 
 export const command = defineCommand({
-  usage: '[options] <key> [range_end]',
+  usage: '<key> [range_end]',
   completions: 'keys',
-  examples: [
-    'etcdctl get /app/config',
-    'etcdctl get /app/config --print-value-only',
-    'etcdctl get /app/ --prefix',
-    "etcdctl get '' --prefix --keys-only",
-    'etcdctl get /app/config -w json',
-    "etcdctl get '/services/*/port' --glob",
-    'etcdctl get --namespace shop --kind deployments,services --decode',
-  ],
   takesKey: true,
   mutatesCluster: false,
   flags: { ...getFlags, ...globFlag, ...objectFlags, mustExist },

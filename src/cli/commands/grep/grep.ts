@@ -87,27 +87,9 @@ async function run(context: Context, options: Options & Origin): Promise<number>
   return count > 0 ? ExitCode.Success : ExitCode.ConditionFalse;
 }
 
-const rules = `The pattern has the syntax of RE2. A Kubernetes object is searched as lines of the form
-"field.path: value", and the data of a Secret is decoded first. A match in a Secret shows only the key and the field, and a match
-in a binary value only the key. The exit code is 0 if a key was selected, and 8 if every value was searched and no key was selected.`;
-
 export const { command, snapshotCommand } = defineTwins({
   name: 'grep',
   argument: 'pattern',
-  cluster: {
-    long: `Search the values of all keys, or of the keys below a prefix, line by line. ${rules}`,
-    examples: [
-      "etcdctl grep 'db[0-9]' /app/",
-      'etcdctl grep -F --word-regexp 10.96.0.17 /registry/',
-      "etcdctl grep -l '^apiVersion: .*v1beta1' /registry/",
-      "etcdctl grep -L --raw '^k8s:enc:aescbc:v1:key2:' /registry/secrets/",
-      'etcdctl grep -L https /app/',
-    ],
-  },
-  snapshot: {
-    long: `Search the values in a snapshot or data directory, line by line. ${rules}`,
-    examples: ["etcdctl snapshot grep backup.db 'db[0-9]'", 'etcdctl snapshot grep backup.db -L https /app/'],
-  },
   flags,
   prints: () => ['report'],
   options(prefix, values, { args: [pattern = ''] }): Options {

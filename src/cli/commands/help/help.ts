@@ -9,8 +9,6 @@ import type { Topic } from './topics.ts';
 export const helpCommand = (tool: CommandNode): AnyCommand =>
   defineCommand({
     usage: '[command]',
-    examples: ['etcdctl help snapshot restore'],
-    long: `Show help for a command, or with "${tool.name} help recovery" how to recover a cluster that has lost its quorum.`,
     flags: {},
     offline: true,
     completions: { words: ['recovery'] },

@@ -12,14 +12,11 @@ import { printHistory } from './print.ts';
 
 const flags = {
   prefix: bool(false, 'show all keys that begin with the key'),
-  diff: bool(
-    false,
-    'show the changed lines of each version; in output formats other than simple, add the previous value',
-  ),
+  diff: bool(false, 'show the changed lines of each version; with -w json or another format, add the previous value'),
   limit: uint(0, 'show only the newest N changes'),
   rev: int64(0n, 'show only the changes of this revision and later revisions'),
   keysOnly: bool(false, 'show the changes without their values'),
-  managers: bool(false, 'name the field manager of each change of a Kubernetes object, also in a pipe'),
+  managers: bool(false, 'print the field manager of each change of a Kubernetes object, even in a pipe'),
   ...selectionFlagsForKey,
   ...valueFlags,
 } as const;
@@ -32,20 +29,6 @@ async function run(context: Context, options: Options & Origin): Promise<void> {
 export const { command, snapshotCommand } = defineTwins({
   name: 'history',
   argument: 'key',
-  cluster: {
-    long: `Show the versions and deletions of a key or a prefix, the newest first, back to the last compaction.
-On a terminal, with --managers, and in JSON and YAML, each change of a Kubernetes object names its field manager.
-etcdctl rollback restores an earlier state.`,
-    examples: [
-      'etcdctl history /app/config --diff',
-      'etcdctl history /app/ --prefix --limit 20',
-      'etcdctl history --namespace=shop --kind=deploy --keys-only --rev=5000',
-    ],
-  },
-  snapshot: {
-    long: 'Show the versions and deletions of a key or a prefix in a snapshot, the newest first.',
-    examples: ['etcdutl snapshot history backup.db /app/config --diff'],
-  },
   flags,
   prints: ({ values }: Options) => [watchMethod(values)],
   options(key, values, { args, given }): Options {

@@ -15,7 +15,6 @@ function ttlSeconds(text: string): bigint {
 
 export const command = defineCommand({
   usage: '<ttl>',
-  examples: ['etcdctl lease grant 60'],
   flags: {},
   mutatesCluster: true,
   onlyReports: false,

@@ -39,8 +39,7 @@ function awaitStderr({ io }: Context, isAwaited = true): void {
 }
 
 export const command = defineCommand({
-  usage: '[options] <leaseID>',
-  examples: ['etcdctl lease keep-alive 694d8a3b1c2f7e05', 'etcdctl lease keep-alive 694d8a3b1c2f7e05 --once'],
+  usage: '<leaseID>',
   completions: 'leases',
   mutatesCluster: false,
   onlyReports: true,

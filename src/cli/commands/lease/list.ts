@@ -4,7 +4,6 @@ import { asBadConnection } from './failures.ts';
 
 export const command = defineCommand({
   usage: '',
-  examples: ['etcdctl lease list'],
   mutatesCluster: false,
   flags: {},
   prints: () => ['leaseList'],

@@ -4,7 +4,6 @@ import { wrapped } from './failures.ts';
 
 export const command = defineCommand({
   usage: '<leaseID>',
-  examples: ['etcdctl lease revoke 694d8a3b1c2f7e05'],
   flags: {},
   completions: 'leases',
   mutatesCluster: true,

@@ -9,8 +9,7 @@ const flags = {
 } as const;
 
 export const command = defineCommand({
-  usage: '[options] <leaseID>',
-  examples: ['etcdctl lease timetolive 694d8a3b1c2f7e05 --keys'],
+  usage: '<leaseID>',
   completions: 'leases',
   mutatesCluster: false,
   flags,

@@ -56,25 +56,9 @@ async function run(context: Context, options: Options & Origin): Promise<void> {
   if (count === 1 && first?.isPrefix && !options.tree && options.by === 'prefix') hintAtNextLevel(context, first.name);
 }
 
-const grouping = `Keys that contain another delimiter after the prefix are grouped
-into one entry, like a folder. --by lists the namespaces or kinds of Kubernetes' objects instead. --glob lists the keys that match a pattern.`;
-
 export const { command, snapshotCommand } = defineTwins({
   name: 'ls',
   argument: 'prefix',
-  cluster: {
-    long: `List the keys below a prefix, without their values. ${grouping}`,
-    examples: [
-      'etcdctl ls /app/',
-      'etcdctl ls /registry/ --tree --depth=2',
-      'etcdctl ls --by=namespace -w table',
-      "etcdctl ls '/registry/*/shop/*' --glob",
-    ],
-  },
-  snapshot: {
-    long: `List the keys below a prefix in a snapshot or data directory. ${grouping}`,
-    examples: ['etcdctl snapshot ls backup.db /registry/', 'etcdctl snapshot ls backup.db /app/ --recursive'],
-  },
   flags,
   prints: () => ['report', 'fields'],
   options(prefix, values, parsed): Options {

@@ -60,20 +60,20 @@ function destinationWording({ endpoints = [], tls, user }: ConfigChanges): (text
 
 /** The flags for the destination's client. It does not inherit the corresponding flags of the source. */
 const destinationFlags = {
-  destCert: credentialFile('identify secure client using this TLS certificate file for the destination cluster', {
+  destCert: credentialFile('client certificate for the destination', {
     empty: 'refused',
   }),
-  destKey: credentialFile('identify secure client using this TLS key file for the destination cluster', {
+  destKey: credentialFile('private key of --dest-cert', {
     empty: 'refused',
   }),
-  destCacert: credentialFile('verify certificates of the destination cluster using this CA bundle', {
+  destCacert: credentialFile('CA that has signed the certificates of the destination', {
     empty: 'refused',
   }),
   destInsecureTransport: bool(true, 'use plaintext for a destination without a scheme; false uses TLS'),
-  destUser: freeText('', 'destination username[:password] for authentication (prompt if password is not supplied)', {
+  destUser: freeText('', 'NAME or NAME:PASSWORD for the destination; a missing password is asked for', {
     empty: 'meaningful',
   }),
-  destPassword: freeText('', 'destination password for authentication (--dest-user is then only the name)', {
+  destPassword: freeText('', 'password of --dest-user, which is then only the name', {
     empty: 'meaningful',
   }),
 } as const;
@@ -167,12 +167,8 @@ async function run(context: Context, options: Options): Promise<void> {
 }
 
 export const command = defineCommand({
-  usage: '[options] <destination>',
+  usage: '<destination>',
   flags,
-  examples: [
-    'etcdctl make-mirror --prefix=/app/ standby.example.com:2379',
-    'etcdctl make-mirror --once --checkpoint=app.json --prefix=/app/ --dest-prefix=/copy/ standby.example.com:2379',
-  ],
   // The client is not asked to wait for an unreachable server with --once or --checkpoint. With a checkpoint, the
   // mirror does its own retries and reports their cause.
   waits: ({ once, checkpoint }) => !once && checkpoint === undefined,

@@ -40,8 +40,7 @@ async function requireLearners(context: Context): Promise<void> {
 }
 
 export const command = defineCommand({
-  usage: '<memberName> [options]',
-  examples: ['etcdctl member add m4 --learner --peer-urls=https://10.0.0.4:2380'],
+  usage: '<memberName>',
   flags,
   printsMemberUrls: true,
   mutatesCluster: true,

@@ -8,7 +8,10 @@ import { string } from '../../flags/index.ts';
 import { allowsStale } from '../../command-parts/ranges.ts';
 
 const flags = {
-  consistency: string('l', 'Linearizable(l) or Serializable(s)', { values: ['l', 's'], empty: 'invalid' }),
+  consistency: string('l', 'l (linearizable) needs a quorum; s (serializable) does not, but may read stale data', {
+    values: ['l', 's'],
+    empty: 'invalid',
+  }),
 } as const;
 
 function withQuorumHint(error: unknown): never {
@@ -18,8 +21,7 @@ function withQuorumHint(error: unknown): never {
 }
 
 export const command = defineCommand({
-  usage: '[options]',
-  examples: ['etcdctl member list -w table'],
+  usage: '',
   printsMemberUrls: true,
   mutatesCluster: false,
   flags,

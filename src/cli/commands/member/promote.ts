@@ -11,8 +11,7 @@ import { memberIdArgument, only } from '../../command-parts/arguments.ts';
 import { findMember } from '../../command-parts/find-member.ts';
 
 export const command = defineCommand({
-  usage: '<member: ID, name, URL or host> [options]',
-  examples: ['etcdctl member promote m4 --wait=10m'],
+  usage: '<member: ID, name, URL or host>',
   flags: { wait: duration('0s', 'how long to retry while the learner catches up (0s: try once)') },
   completions: 'members',
   mutatesCluster: true,

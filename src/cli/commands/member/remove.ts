@@ -24,7 +24,6 @@ const removal = (id: string) => etcdctl`member remove ${id}`;
 
 export const command = defineCommand({
   usage: '<member: ID, name or URL>',
-  examples: ['etcdctl member remove m3'],
   flags: {},
   completions: 'members',
   surveysMembers: true,

@@ -250,13 +250,7 @@ function explain(context: Context, { steps }: ReplacementReport, failure: unknow
 }
 
 export const command = defineCommand({
-  usage: '<member: ID, name or URL> [options]',
-  examples: ['etcdctl member replace m3 --name=m4 --peer-urls=https://10.0.0.4:2380', 'etcdctl member replace m3'],
-  long: `Replace a member with a new one, which is added as a learner and promoted when it has caught up.
-
-Start the new etcd with the settings that the command prints. A member that is down is removed first;
-one that is running is removed last, when the new member has been promoted. Before etcd 3.4, which
-has no learners, the new member is added as a voter.`,
+  usage: '<member: ID, name or URL>',
   flags,
   completions: 'members',
   surveysMembers: true,

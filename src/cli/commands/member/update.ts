@@ -5,8 +5,7 @@ import { memberIdArgument, only } from '../../command-parts/arguments.ts';
 import { peerUrls, peerUrlsFlag } from './peer-urls.ts';
 
 export const command = defineCommand({
-  usage: '<member: ID, name, URL or host> [options]',
-  examples: ['etcdctl member update m3 --peer-urls=https://10.0.0.4:2380'],
+  usage: '<member: ID, name, URL or host>',
   flags: { peerUrls: peerUrlsFlag },
   completions: 'members',
   mutatesCluster: true,

@@ -126,22 +126,12 @@ async function valueFromStdin(context: Context): Promise<Uint8Array> {
 }
 
 export const command = defineCommand({
-  usage: '[options] <key> <value> (<value> can also be given from stdin)',
-  long: `Write a value to a key. Without a value, put reads the value from stdin.
-If a value begins with a dash, as a certificate does, give it on stdin, or write -- before it and after all flags.`,
+  usage: '<key> <value> (<value> can also be given from stdin)',
   completions: 'keys',
-  examples: [
-    'etcdctl put /app/mode fast',
-    'etcdctl put /app/config < config.json',
-    'etcdctl put /app/offset -- -5',
-    'etcdctl put /app/maintenance on --ttl=10m',
-    'etcdctl put /app/owner host1 --if-absent --ttl=60',
-    'etcdctl put /app/mode slow --if-value=fast',
-  ],
   flags: {
     ...putFlags,
-    ttl: ttlFlag('delete the key after this time, in seconds or as in 10m, by giving it a new lease'),
-    ifAbsent: bool(false, 'only if the key does not exist; otherwise exit with 8'),
+    ttl: ttlFlag('let the key expire after this time, such as 60 (seconds) or 10m'),
+    ifAbsent: bool(false, 'require that the key does not exist, or exit with 8'),
     ...conditionFlags,
     dryRun: bool(false, 'check the condition, but write nothing'),
     encryptionConfig: filePath(

@@ -5,7 +5,6 @@ import { only } from '../../command-parts/arguments.ts';
 
 export const command = defineCommand({
   usage: '<role name>',
-  examples: ['etcdctl role add app'],
   flags: {},
   mutatesCluster: true,
   prints: () => ['roleAdd'],

@@ -3,7 +3,6 @@ import { only } from '../../command-parts/arguments.ts';
 
 export const command = defineCommand({
   usage: '<role name>',
-  examples: ['etcdctl role delete app'],
   flags: {},
   completions: 'roles',
   mutatesCluster: true,

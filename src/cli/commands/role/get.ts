@@ -3,7 +3,6 @@ import { only } from '../../command-parts/arguments.ts';
 
 export const command = defineCommand({
   usage: '<role name>',
-  examples: ['etcdctl role get app'],
   completions: 'roles',
   mutatesCluster: false,
   flags: {},

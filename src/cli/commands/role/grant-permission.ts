@@ -13,8 +13,7 @@ function permissionType(text: string): Permission_Type {
 }
 
 export const command = defineCommand({
-  usage: '[options] <role name> <permission type> <key> [endkey]',
-  examples: ['etcdctl role grant-permission app readwrite /app/ --prefix'],
+  usage: '<role name> <permission type> <key> [endkey]',
   flags: permissionFlags,
   completions: ['roles', { words: ['read', 'readwrite', 'write'] }, 'keys'],
   mutatesCluster: true,

@@ -3,7 +3,6 @@ import { exactly } from '../../command-parts/arguments.ts';
 
 export const command = defineCommand({
   usage: '',
-  examples: ['etcdctl role list'],
   mutatesCluster: false,
   flags: {},
   prints: () => ['roleList'],

@@ -4,8 +4,7 @@ import { badArgs } from '../../errors/errors.ts';
 import { permissionFlags, permissionRange } from './permission-range.ts';
 
 export const command = defineCommand({
-  usage: '[options] <role name> <key> [endkey]',
-  examples: ['etcdctl role revoke-permission app /app/ --prefix'],
+  usage: '<role name> <key> [endkey]',
   flags: permissionFlags,
   completions: ['roles', 'keys'],
   mutatesCluster: true,

@@ -31,10 +31,7 @@ export const flags = {
     empty: 'refused',
     emptyError: '--from needs a filename',
   }),
-  skipHashCheck: bool(
-    false,
-    'with --from, accept a database or data directory, which has no digest, or a snapshot whose digest differs',
-  ),
+  skipHashCheck: bool(false, 'with --from: accept a file whose digest is missing or wrong'),
   saveFirst: filePath(
     'first save and verify a snapshot in this file, and read the history there; a second run uses the file again',
     { empty: 'refused', emptyError: '--save-first needs a filename' },
@@ -48,7 +45,7 @@ export const flags = {
   ...diffFlag,
   expiredLeases: string(
     'fail',
-    'what to do with keys whose lease is gone: fail (skip them, exit code 1), skip, or permanent (write without a lease)',
+    'what to do with keys whose lease has ended: fail (leave them out and exit with 1), skip, or permanent (write them without a lease)',
     { values: leasePolicies, empty: 'invalid' },
   ),
   includeLocks: bool(false, 'also roll back the keys of locks and elections; two clients may then hold the same lock'),

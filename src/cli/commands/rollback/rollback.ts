@@ -245,16 +245,7 @@ async function rollBack(context: Context, options: Options, state: Run): Promise
 }
 
 export const command = defineCommand({
-  usage: '[options] <key> [range_end]',
-  long: `Restore keys from an earlier revision or from a snapshot, or revert some revisions. It shows the plan and asks for confirmation;
-scripts need --yes. It never overwrites a change made after the plan, and can be run again if it was interrupted.`,
-  examples: [
-    'etcdctl rollback --undo-rev 1042',
-    'etcdctl rollback /app/ --prefix --undo-rev 1042-1050,1057',
-    'etcdctl rollback /app/ --prefix --to-rev 1041 --dry-run',
-    'etcdctl rollback /app/config --from backup.db --yes',
-    'etcdctl rollback --undo-rev 1042 --save-first history.db --free-space',
-  ],
+  usage: '<key> [range_end]',
   flags,
   mutatesCluster: ({ dryRun }: Options) => !dryRun,
   runsLong: true,

@@ -34,11 +34,7 @@ const snapshotSource = (database: Database, path: string, delimiter: Uint8Array,
 });
 
 export const command = defineCommand({
-  usage: '[options] <filename|data-dir> [prefix]',
-  long: `Browse the keys, values and history in a snapshot or data directory in the terminal. Nothing is changed.
-Without a prefix, the levels that all keys share are skipped.
-Press ? for the keyboard shortcuts, and q to quit.`,
-  examples: ['etcdutl snapshot browse backup.db', 'etcdutl snapshot browse /var/lib/etcd /registry/'],
+  usage: '<filename|data-dir> [prefix]',
   flags: { ...browserFlags, ...keyFileFlags },
   offline: true,
   options(flags, { args }) {

@@ -134,10 +134,7 @@ function blameEither(error: unknown, paths: readonly string[]): never {
 }
 
 export const command = defineCommand({
-  usage: '[options] <filename|data-dir> <filename|data-dir> [key]',
-  examples: ['etcdctl snapshot diff monday.db tuesday.db'],
-  long: `Compare the keys of two snapshots or data directories. The output marks keys that exist only in the second with +,
-keys that exist only in the first with -, and keys whose value or lease differs with ~. --decode shows the lines of\nKubernetes objects and other values that differ.`,
+  usage: '<filename|data-dir> <filename|data-dir> [key]',
   flags,
   offline: true,
   prints: ({ values }: Options) => (values.form === 'decoded' ? ['decodedDiff'] : ['report', 'fields']),

@@ -1,4 +1,3 @@
-import { chain, group, pipeline } from '../../../base/advice/printed-chain.ts';
 import { etcdutl, type KeyRange, type PrintedFlags } from '../../../base/index.ts';
 import {
   type Database,
@@ -185,28 +184,7 @@ function headerOf(database: Database): ResponseHeader {
 }
 
 export const command = defineCommand({
-  usage: '[options] <filename|data-dir> <key> [range_end]',
-  long: `Read a key or a range of keys from a snapshot or data directory, without a server.
-
-The examples with kubectl are for Kubernetes 1.22 or later. Before 1.21, restore one object with a plain
-"kubectl create -f -". For a namespace of an old cluster, follow the steps that --manifest prints.`,
-  examples: [
-    'etcdutl snapshot get monday.db /app/ --prefix',
-    pipeline(
-      'etcdutl snapshot get monday.db /registry/secrets/shop/db --manifest',
-      'kubectl create --field-manager=etcdctl-restore -f -',
-    ),
-    pipeline(
-      'etcdutl snapshot get monday.db --namespace shop --manifest',
-      group(
-        chain(
-          'kubectl create namespace shop --dry-run=server',
-          'kubectl apply --server-side --force-conflicts --field-manager=etcdctl-restore -f -',
-        ),
-      ),
-    ),
-    pipeline('etcdutl snapshot get monday.db --namespace shop --field-managers', 'sh'),
-  ],
+  usage: '<filename|data-dir> <key> [range_end]',
   flags,
   offline: true,
   prints: ({ values }) => [rangeMethod(values)],

@@ -6,7 +6,7 @@ import { type FlagValues, freeText, uint } from '../../flags/index.ts';
 
 export const keepFlags = {
   keepLast: uint(0, 'keep the newest N snapshots'),
-  keepWithin: freeText('', 'keep all snapshots of this time before the newest, such as 48h, 30d or 1y', {
+  keepWithin: freeText('', 'keep all snapshots of the last 48h, 30d or 1y, counted from the newest', {
     empty: 'refused',
   }),
   keepDaily: uint(0, 'keep one snapshot per day for N days'),

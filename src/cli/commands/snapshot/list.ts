@@ -128,15 +128,6 @@ async function checkOthers(context: Context, directory: string): Promise<void> {
 
 export const command = defineCommand({
   usage: '<directory>',
-  long: `List the snapshots that snapshot save --dir has saved in a directory, the newest first, and verify each.
-The exit code is 1 if a snapshot is damaged. snapshot verify checks the backups of any tool, and their age.
-snapshot ls lists the keys in a snapshot.
-
-The --keep flags make it a dry run of the rotation: each snapshot is marked with the rules that keep it. Nothing is removed.`,
-  examples: [
-    'etcdutl snapshot list /backup -w table',
-    'etcdutl snapshot list /backup --keep-daily 7 --keep-monthly 12',
-  ],
   flags: { ...keepFlags, ...identityFlag },
   offline: true,
   prints: () => ['report'],

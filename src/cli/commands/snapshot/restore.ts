@@ -48,7 +48,7 @@ const flags = {
   initialMemoryMapSize: uint64(0n, 'ignored, because this tool does not map the database into memory'),
   bumpRevision: uint64(
     0n,
-    'amount to add to the latest revision (default with --as: 1000000000, or a multiple of it that exceeds the revision of the old member)',
+    'raise the revision by this amount (default with --as: 1000000000, or more if the old member was further ahead)',
   ),
   markCompacted: bool(false, 'mark the latest revision as compacted (needed with --bump-revision; default with --as)'),
   as: freeText('', 'restore the member with this name, keeping the member list of the snapshot', {
@@ -263,17 +263,7 @@ const withoutInfoLines =
  */
 export const restoreCommand = (tool: string): AnyCommand =>
   defineCommand({
-    usage: '<filename> --data-dir {output dir} [options]',
-    long: `Restore a snapshot to the data directory of a member of a new cluster; - reads the snapshot from stdin.
-
-After the loss of a cluster, --as restores one of its members. Run it on every host, with the same file:
-  ${tool} snapshot restore now.db --as NAME --data-dir DATA-DIR --replace
-The names and peer URLs of the members come from the snapshot. If this node's etcd would not read the
-result, --as asks first, or fails without a terminal. For this node's commands, see: ${tool} help recovery`,
-    examples: [
-      `${tool} snapshot restore backup.db --data-dir /var/lib/etcd-new`,
-      `${tool} snapshot restore backup.db --as m1 --data-dir /var/lib/etcd --wal-dir /wal/etcd --replace`,
-    ],
+    usage: '<filename> --data-dir {output dir}',
     flags: tool === 'etcdutl' ? { ...flags, yes } : flags,
     offline: true,
     onlyReports: true,

@@ -9,14 +9,17 @@ import type { Arguments } from '../../program/command.ts';
 import { keepFlags, retentionOf } from './keep-flags.ts';
 
 export const flags = {
-  dir: singleString('save to a new file in this directory, verify it, and apply the --keep flags', {
+  dir: singleString('save a verified, dated file in this folder', {
     completes: 'files',
     empty: 'refused',
   }),
   ...keepFlags,
   compress: bool(false, 'compress the snapshot with gzip'),
-  encrypt: bool(false, 'compress the snapshot, and encrypt it with age for the first key of --identity'),
-  ...identityFlag,
+  encrypt: bool(false, 'compress the snapshot, and encrypt it with the key of --identity'),
+  identity: {
+    ...identityFlag.identity,
+    usage: 'key file from age-keygen; its first key encrypts, and all its keys open earlier backups',
+  },
   ...minFreeFlag(),
   skipExisting: bool(false, 'if the file exists, keep it and save nothing'),
   ...quietFlag,

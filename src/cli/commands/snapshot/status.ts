@@ -31,9 +31,6 @@ async function run(context: Context, options: SourceOptions): Promise<void> {
 
 export const command = defineCommand({
   usage: '<filename>',
-  examples: ['etcdctl snapshot status backup.db -w table'],
-  long: `Check every page and the digest of a snapshot, and print its hash, revision, number of keys, size and storage version.
-It reads a file, the database of a data directory, or with - a snapshot from stdin.`,
   flags: { ...lockFlags, ...identityFlag },
   offline: true,
   prints: () => ['snapshotStatus'],

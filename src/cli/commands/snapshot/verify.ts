@@ -150,18 +150,7 @@ function durationWithDays(usage: string): FlagSpec<number> {
 }
 
 export const command = defineCommand({
-  usage: '<filename|data-dir|directory>... [options]',
-  long: `Check a snapshot or database for damage: its hash, every page, every key, value and lease.
-The exit code is 1 if it finds damage. It reads a file, also compressed or in an archive, the database of a data directory,
-or with - a snapshot from stdin. It does not read the write-ahead log: etcdutl inspect does.
-
-With several paths, a directory or --max-age, it finds and checks all backups in them, whatever their names.
-Each path, and each cluster in it, is judged on its own. The exit code is then also 1 if a path has no backup, or if the
-newest backup cannot be checked, is too old, is empty after backups with keys, or has another history and has lost most
-keys. A copy of an old snapshot is as old as that snapshot.
-
-With -w prometheus, it prints metrics for node_exporter's textfile collector, also if the check fails.`,
-  examples: ['etcdutl snapshot verify backup.db', 'etcdutl snapshot verify /var/backups/etcd --max-age=26h -w json'],
+  usage: '<filename|data-dir|directory>...',
   flags: {
     maxAge: durationWithDays('fail if the newest sound backup is older than this, such as 26h or 7d'),
     acceptEncrypted: bool(false, 'count encrypted files as backups, and check only their age and size'),

@@ -26,23 +26,12 @@ async function printKeys(context: Context, request: KeyOptions): Promise<void> {
 }
 
 export const command = defineCommand({
-  usage: '[options] [prefix]',
+  usage: '[prefix]',
   completions: 'keys',
   takesKey: true,
   mutatesCluster: false,
   runsLong: (request: KeyOptions | WriteOptions) => countsWrites(request) && request.durationMs > 0,
   needsNoCluster: ({ path }: KeyOptions | WriteOptions) => path !== undefined,
-  long: `Show the keys under a prefix that are largest, or were changed most often. The keys are read from a follower in small
-pages, all at one revision.
-With --by=writes, show who writes most: count the puts and deletions since the last compaction, or for a time from now. They
-are grouped by prefix and by the field manager of Kubernetes' objects, unless --group-by says otherwise.`,
-  examples: [
-    'etcdctl top',
-    'etcdctl top /registry/ --by=versions --limit=20',
-    'etcdctl top --by=writes',
-    'etcdctl top --by=writes --for=30s --group-by=manager,kind',
-    'etcdctl top --by=written-bytes --snapshot=backup.db',
-  ],
   flags,
   prints: () => ['report', 'fields'],
   options,

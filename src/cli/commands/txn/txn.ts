@@ -1,5 +1,4 @@
 import { trimSpace } from '../../../base/go/space.ts';
-import { pipeline } from '../../../base/advice/printed-chain.ts';
 import { asUtf8, atLeast, inputLimits, limited } from '../../../base/index.ts';
 import type { Compare, Init, RequestOp, TxnRequest, TxnResponse } from '../../../protocol/wire/index.ts';
 import { defineCommand } from '../../program/command.ts';
@@ -86,11 +85,7 @@ async function sendWithLeases(
 }
 
 export const command = defineCommand({
-  usage: '[options]',
-  examples: [
-    'etcdctl txn --interactive',
-    pipeline('printf \'version("a") = "0"\\n\\nput a 1\\n\\nget a\\n\\n\'', 'etcdctl txn'),
-  ],
+  usage: '',
   flags,
   mutatesCluster: true,
   onlyReports: false,

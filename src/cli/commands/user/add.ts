@@ -29,12 +29,7 @@ function options(values: FlagValues<typeof flags>, argument: string): Options {
 }
 
 export const command = defineCommand({
-  usage: '[options] <user name or user:password>',
-  examples: [
-    'etcdctl user add alice',
-    'etcdctl user add alice --interactive=false <password.txt',
-    'etcdctl user add backup --no-password',
-  ],
+  usage: '<user name or user:password>',
   flags,
   mutatesCluster: true,
   prints: () => ['userAdd'],

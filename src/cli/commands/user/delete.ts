@@ -3,7 +3,6 @@ import { only } from '../../command-parts/arguments.ts';
 
 export const command = defineCommand({
   usage: '<user name>',
-  examples: ['etcdctl user delete alice'],
   flags: {},
   completions: 'users',
   mutatesCluster: true,

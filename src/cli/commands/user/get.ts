@@ -7,8 +7,7 @@ const flags = {
 } as const;
 
 export const command = defineCommand({
-  usage: '[options] <user name>',
-  examples: ['etcdctl user get alice --detail'],
+  usage: '<user name>',
   completions: 'users',
   mutatesCluster: false,
   flags,

@@ -3,7 +3,6 @@ import { exactly } from '../../command-parts/arguments.ts';
 
 export const command = defineCommand({
   usage: '<user name> <role name>',
-  examples: ['etcdctl user grant-role alice app'],
   flags: {},
   completions: ['users', 'roles'],
   mutatesCluster: true,

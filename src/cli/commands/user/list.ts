@@ -3,7 +3,6 @@ import { exactly } from '../../command-parts/arguments.ts';
 
 export const command = defineCommand({
   usage: '',
-  examples: ['etcdctl user list'],
   mutatesCluster: false,
   flags: {},
   prints: () => ['userList'],

@@ -9,8 +9,7 @@ const flags = {
 } as const;
 
 export const command = defineCommand({
-  usage: '[options] <user name>',
-  examples: ['etcdctl user passwd alice'],
+  usage: '<user name>',
   flags,
   completions: 'users',
   mutatesCluster: true,

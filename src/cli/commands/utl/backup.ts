@@ -5,8 +5,6 @@ import { requireFlags } from './usage-errors.ts';
 
 export const command = defineCommand({
   usage: '',
-  examples: ['etcdutl backup --data-dir=/var/lib/etcd --backup-dir=copy'],
-  long: 'Copy a data directory, as etcdutl 3.5 does. Unlike a snapshot, the copy has the keys of the v2 API. Start etcd on it with --force-new-cluster.',
   flags: { ...backupFlags(true), ...lockFlags },
   offline: true,
   onlyReports: true,

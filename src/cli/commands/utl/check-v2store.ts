@@ -13,9 +13,6 @@ import { requireFlags } from './usage-errors.ts';
  */
 export const command = defineCommand({
   usage: '',
-  long: `Check for keys of the v2 API in the last snapshot, and for v2 requests in the log after it. Both prevent etcd 3.6 from starting.
-'etcdutl inspect --upgrade-to=3.6' checks more, and suggests fixes.`,
-  examples: ['etcdutl check v2store --data-dir=/var/lib/etcd'],
   flags: {
     dataDir: filePath('path to the data directory of a member', { empty: 'meaningful' }),
     walDir: { ...walDirFlag, empty: 'meaningful' },

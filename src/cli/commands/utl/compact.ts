@@ -73,13 +73,7 @@ function report(result: Compacted): Report {
 }
 
 export const command = defineCommand({
-  usage: '<data-dir> [options]',
-  long: `Remove the history of all keys, defragment the database and disarm NOSPACE, in the files of a stopped member.
-Use it for a cluster with a single voting member, such as the etcd inside k3s. On a running cluster, use "etcdctl alarm resolve".`,
-  examples: [
-    'etcdutl compact /var/lib/etcd --dry-run',
-    'etcdutl compact /var/lib/rancher/k3s/server/db/etcd --quota-backend-bytes=2GiB',
-  ],
+  usage: '<data-dir>',
   flags,
   offline: true,
   onlyReports: true,

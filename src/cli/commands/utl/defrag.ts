@@ -11,8 +11,6 @@ const flags = {
 
 export const command = defineCommand({
   usage: '',
-  examples: ['etcdutl defrag --data-dir=/var/lib/etcd'],
-  long: 'Defragment the database of a member that is not running, to free disk space.',
   flags,
   offline: true,
   onlyReports: true,

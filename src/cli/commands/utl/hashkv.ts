@@ -13,7 +13,6 @@ const flags = {
 
 export const command = defineCommand({
   usage: '<filename>',
-  examples: ['etcdutl hashkv backup.db'],
   flags,
   offline: true,
   prints: () => ['offlineHashKv'],

@@ -11,15 +11,7 @@ import { upgradeTarget, upgradeToFlag } from '../../command-parts/upgrade/target
 import { withProgress } from './rescue.ts';
 
 export const command = defineCommand({
-  usage: '<data-dir>... [options]',
-  long: `Check the database, the log and the .snap files of a stopped member: whether etcd will start, why not, and what to do.
-With several directories, also print which has the newest data. Nothing is changed. The exit code is 0 only if etcd will start on all.
-With --upgrade-to, it is 0 only if the next step of the upgrade has no obstacle either.`,
-  examples: [
-    'etcdutl inspect /var/lib/etcd',
-    'etcdutl inspect m1.etcd m2.etcd m3.etcd -w json',
-    'etcdutl inspect --upgrade-to=3.6 --definition=/etc/kubernetes/manifests/etcd.yaml /var/lib/etcd',
-  ],
+  usage: '<data-dir>...',
   flags: {
     walDir: stringSlice([], 'directory of the write-ahead log, if it is elsewhere; one for each data directory', {
       completes: 'files',

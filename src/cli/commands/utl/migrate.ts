@@ -16,8 +16,6 @@ const flags = {
 
 export const command = defineCommand({
   usage: '',
-  examples: ['etcdutl migrate --data-dir=/var/lib/etcd --target-version=3.6'],
-  long: 'Migrate a data directory to the storage version of another version of etcd.',
   flags,
   offline: true,
   onlyReports: true,

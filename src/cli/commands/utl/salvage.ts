@@ -27,15 +27,7 @@ const flags = {
 const EXIT_CODES = { exact: ExitCode.Success, unverified: ExitCode.Unverified, doubtful: ExitCode.Doubtful };
 
 export const command = defineCommand({
-  usage: '<data-dir|filename> --output <filename> [options]',
-  long: `Recover a snapshot from a damaged data directory, database or snapshot. Never writes to the source.
-
-Exit codes: 0, the result is exact; 6, nothing is known to be missing, but no checksum covers its values;
-7, it is doubtful, and the report names the keys or revisions; 1, it failed.`,
-  examples: [
-    'etcdutl salvage /var/lib/etcd --output salvaged.db',
-    'etcdutl salvage /var/lib/etcd --base last-night.db --to-rev 81233 --output salvaged.db',
-  ],
+  usage: '<data-dir|filename> --output <filename>',
   flags,
   offline: true,
   runsLong: true,

@@ -17,13 +17,7 @@ const flags = {
 } as const;
 
 export const command = defineCommand({
-  usage: '<data-dir|wal-dir> [options]',
-  long: `List the decoded entries of a member's write-ahead log, with passwords and tokens masked.
-Entries are requests, so a listed entry may have been rejected. The exit code is 1 if the log is damaged.`,
-  examples: [
-    'etcdutl wal /var/lib/etcd --key /app/ --prefix',
-    'etcdutl wal /var/lib/etcd --from-index 1200 --to-index 1300 -w json',
-  ],
+  usage: '<data-dir|wal-dir>',
   flags,
   offline: true,
   prints: () => ['report'],

@@ -9,12 +9,12 @@ const UNTIL = ['exists', 'delete', 'change'];
 export const ownFlags = {
   initial: bool(
     false,
-    'first print the current keys as PUT events; if history is lost later, print the differences and go on',
+    'first print the current keys as PUT events; after a compaction or a restore, print the differences and go on',
   ),
   only: singleString('report only events of this type: put or delete', { values: ONLY, empty: 'ignored' }),
   debounce: duration('0s', 'run the command once for a burst of changes, when no change has come for this long'),
   until: singleString(
-    'exit once any of the keys exists (exists), all of them are gone (delete), or after the first change (change)',
+    'exit when a key exists (exists), when all keys are gone (delete), or after the first change (change)',
     { values: UNTIL, empty: 'ignored' },
   ),
   timeout: duration('0s', 'how long to wait with --until (0: no limit)'),

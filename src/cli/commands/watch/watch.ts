@@ -50,17 +50,7 @@ async function run(context: Context, { flags, parsed, values }: Options): Promis
 }
 
 export const command = defineCommand({
-  usage: '[options] [key or prefix] [range_end] [--] [exec-command arg1 arg2 ...]',
-  long: `Print changes to keys or prefixes as they happen.
-A command after -- runs for each event. It gets the variables ETCD_WATCH_EVENT_TYPE, ETCD_WATCH_KEY and ETCD_WATCH_VALUE
-in double quotes, and ETCD_WATCH_REVISION. That revision belongs to the whole batch and may be ahead of the event, so do
-not resume from it: use --initial. With --debounce, the variables describe the last event of the burst.`,
-  examples: [
-    'etcdctl watch /app/ --prefix',
-    'etcdctl watch /app/config -- systemctl reload app',
-    'etcdctl watch /app/ --prefix --initial --debounce=1s -- systemctl reload app',
-    'etcdctl watch /app/migrated --until=exists --timeout=1m',
-  ],
+  usage: '[key or prefix] [range_end] [--] [exec-command arg1 arg2 ...]',
   completions: 'keys',
   takesKey: true,
   mutatesCluster: false,

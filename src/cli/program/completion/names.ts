@@ -135,7 +135,6 @@ async function openContext(start: Start, selected: TreeCommand, parsed: Parsed):
   // The command itself would refuse its incomplete arguments.
   const standIn = defineCommand({
     usage: '',
-    examples: [],
     flags: {},
     mutatesCluster: Boolean(selected.definition?.mutatesCluster),
     options: () => undefined,

@@ -1,24 +1,22 @@
 /**
- * Prints help in cobra's layout, like etcdctl 3.7. On a terminal, the text is fitted to the width. This file configures
- * commander, which writes the text.
+ * Prints help: the purpose, the usage, examples with captions, and the flags in groups. On a terminal, the text is fitted to
+ * the width. This file configures commander, which writes the text.
  */
-import type { Help, Option } from 'commander';
+import type { Help } from 'commander';
 import type { Run } from '../../io/run.ts';
-import { type Adviser, exampleText } from '../../io/adviser.ts';
-import type { AnyCommand } from '../command.ts';
+import type { Adviser } from '../../io/adviser.ts';
 import type { CommandNode } from '../command-node.ts';
 import type { FlagSpecs } from '../../flags/index.ts';
-import { flagLines, flagUsages } from '../../flags/usage.ts';
+import { flagLines } from '../../flags/usage.ts';
 import { fitCommand, reflow, twoColumns } from './layout.ts';
 import type { Io } from '../../io/io.ts';
-import { FlagOption, hasOptionsCommand, helpFlag, shownInheritedFlags, type TreeCommand } from '../program.ts';
-import { recipeInHelp } from './recipes.ts';
+import { hasOptionsCommand, helpFlag, shownInheritedFlags, type TreeCommand } from '../program.ts';
+import { flagGroups, type Page, pageOf } from './pages/index.ts';
+import { wrapWords } from '../../printers/wrap-advice.ts';
 import { wrappingWidth } from '../../io/audience.ts';
 
-const smallestNameColumn = 11; // cobra pads command names to at least this width
-
-const OWN_FLAGS = 'Flags:';
-const INHERITED_FLAGS = 'Global Flags:';
+/** The width of paragraphs in a pipe. There, the text of a flag or a command stays on one line, for `grep`. */
+const PAGE_COLUMNS = 80;
 
 /** The width of the terminal; undefined if the output is not one. */
 type Width = number | undefined;
@@ -26,18 +24,29 @@ type Width = number | undefined;
 /** Fits the paragraphs of a help text to a terminal. */
 export const helpProse = (text: string, width: Width): string => (width === undefined ? text : reflow(text, width));
 
-const flagList = (specs: FlagSpecs, width: Width): string =>
-  width === undefined ? flagUsages(specs) : twoColumns(flagLines(specs), width);
+const paragraph = (text: string | undefined, width: Width): string =>
+  text === undefined ? '' : `${reflow(text, width ?? PAGE_COLUMNS)}\n`;
 
-/** Prints the description, the usage with examples, and a reference to the global flags on stdout. */
+const section = (heading: string, body: string): string => (body === '' ? '' : `${heading}:\n${body}`);
+const joinSections = (sections: readonly string[]): string => sections.filter(Boolean).join('\n');
+
+export const flagList = (specs: FlagSpecs, width: Width): string => twoColumns(flagLines(specs), width ?? Infinity);
+
+/** Prints the help of a command on stdout. */
 export function printHelp({ io, adviser }: Run, command: TreeCommand): void {
-  const { path, definition } = command;
+  const { path, node } = command;
   const width = wrappingWidth(io.stdout);
+  const page = pageOf(path);
+  const examples = section('Examples', exampleLines(adviser, page, width));
   configure(io, command, (helper) => {
-    const examples = definition === undefined ? '' : examplesBlock(adviser, examplesOf(path, definition), width);
-    const description = helpProse(helper.commandDescription(command), width);
-    const usage = usageBlock(command, helper, examples + recipeBlock(adviser, path, width), width).trimEnd();
-    return `${description}\n\n${usage}\n${helpProse(optionsLine(path), width)}${firstStepsBlock(adviser, command.node, width)}`;
+    const [usage, ...lists] = usageSections(command, helper, page, width);
+    const pointers = paragraph(pointersOf(command), width);
+    // The end of a tool's own page is what stays on a newcomer's screen.
+    const body =
+      path.length === 1
+        ? [...lists, pointers, section('To connect', paragraph(CONNECTING[node.name], width)), examples, MANUAL]
+        : [examples, ...lists, paragraph(page.caveat, width), pointers];
+    return joinSections([paragraph(page.purpose, width), usage, ...body]);
   });
   command.outputHelp();
 }
@@ -48,15 +57,13 @@ export function printHelp({ io, adviser }: Run, command: TreeCommand): void {
  */
 export function printUsage({ io, reporter }: Run, command: TreeCommand): void {
   if (io.stderr.isTty) return reporter.report(`Run '${names(command.path)} --help' for usage.`);
-  configure(io, command, (helper) => usageBlock(command, helper, '', undefined));
+  configure(io, command, (helper) => joinSections(usageSections(command, helper, pageOf(command.path), undefined)));
   command.outputHelp({ error: true });
 }
 
 function configure(io: Io, command: TreeCommand, format: (helper: Help) => string): void {
-  const { definition, node } = command;
-  registerFlags(command);
+  const { definition } = command;
   command
-    .description(definition?.long ?? node.summary)
     .usage(definition === undefined ? '[command]' : `${definition.usage} [flags]`.trim())
     .configureOutput({
       writeOut: (text) => io.stdout.write(text),
@@ -75,114 +82,81 @@ function configure(io: Io, command: TreeCommand, format: (helper: Help) => strin
     });
 }
 
-/**
- * Registers every flag for the help text, either under a heading or as hidden. The root command shows no flags, and a
- * parent command shows only its own flags.
- */
-function registerFlags(command: TreeCommand): void {
-  const { definition, node, path } = command;
-  const inherited = definition === undefined ? {} : shownInheritedFlags(path);
-  const own = path.length === 1 ? {} : { ...node.persistentFlags, ...definition?.flags, ...helpFlag(node.name) };
-  for (const [key, spec] of Object.entries(command.flags)) {
-    command
-      .optionFor(key, spec)
-      .helpGroup(key in inherited ? INHERITED_FLAGS : OWN_FLAGS)
-      .hideHelp(!(key in inherited || key in own));
-  }
+/** Returns the usage, the aliases, the subcommands and the groups of flags. */
+function usageSections(command: TreeCommand, helper: Help, page: Page, width: Width): [string, ...string[]] {
+  const others = (page.otherUsages ?? []).map((usage) => `${names(command.path)} ${usage} [flags]`);
+  const usages = [helper.commandUsage(command), ...others].map((line) => `${helpProse(`  ${line}`, width)}\n`);
+  const aliases = command.aliases().length === 0 ? '' : `  ${[command.name(), ...command.aliases()].join(', ')}\n`;
+  const groups = flagGroups(page, shownFlags(command));
+  return [
+    joinSections([section('Usage', usages.join('')), section('Aliases', aliases)]),
+    ...commandSections(command, helper, width),
+    ...flagSections(groups, width),
+  ];
 }
 
-function usageBlock(command: TreeCommand, helper: Help, examples: string, width: Width): string {
-  const usage = `Usage:\n${helpProse(`  ${helper.commandUsage(command)}`, width)}\n${aliasesBlock(command)}${examples}`;
-  const options = helper.visibleOptions(command);
-  const flags = [OWN_FLAGS, INHERITED_FLAGS].map((heading) => flagsBlock(heading, options, width));
-  const more =
-    command.definition === undefined
-      ? `Use "${names(command.path)} [command] --help" for more information about a command.\n`
-      : '';
-  return `${usage}${commandBlocks(command, helper, width)}${flags.join('')}\n${helpProse(more, width)}`;
+/** A tool's own page shows no flags, and a parent command shows only its own flags. */
+function shownFlags({ definition, node, path }: TreeCommand): FlagSpecs {
+  if (path.length === 1) return {};
+  const inherited = definition === undefined ? node.persistentFlags : shownInheritedFlags(path);
+  return { ...inherited, ...definition?.flags, ...helpFlag(node.name) };
 }
 
-function commandBlocks(command: TreeCommand, helper: Help, width: Width): string {
+const flagSections = (groups: ReadonlyMap<string, FlagSpecs>, width: Width): string[] =>
+  Array.from(groups, ([heading, specs]) => section(heading, flagList(specs, width)));
+
+function commandSections(command: TreeCommand, helper: Help, width: Width): string[] {
   const children = helper.visibleCommands(command);
   const blocks = helper.groupItems(children, children, (child) => child.helpGroup() || 'Available Commands:');
-  return [...blocks]
-    .map(([heading, group]) => {
-      const column = Math.max(smallestNameColumn, ...group.map((child) => helper.subcommandTerm(child).length));
-      const entries = group.map((child) => ({
-        head: `  ${helper.subcommandTerm(child).padEnd(column)}`,
-        text: helper.subcommandDescription(child),
-      }));
-      const list =
-        width === undefined
-          ? entries.map(({ head, text }) => `${head} ${text}\n`).join('')
-          : twoColumns(entries, width);
-      return `\n${heading}\n${list}`;
-    })
-    .join('');
+  return Array.from(blocks, ([heading, group]) => {
+    const entries = group.map((child) => ({
+      head: `  ${helper.subcommandTerm(child)}`,
+      text: helper.subcommandDescription(child),
+    }));
+    return `${heading}\n${twoColumns(entries, width ?? Infinity)}`;
+  });
 }
 
-function flagsBlock(heading: string, options: readonly Option[], width: Width): string {
-  const flags = options.filter((option) => option instanceof FlagOption);
-  const specs = flags.filter((flag) => flag.helpGroupHeading === heading).map(({ key, spec }) => [key, spec]);
-  return specs.length === 0 ? '' : `\n${heading}\n${flagList(Object.fromEntries(specs), width)}`;
-}
+const CONNECTING: Readonly<Record<string, string>> = {
+  etcdctl: `  The default endpoint is 127.0.0.1:2379. For another cluster, give
+  --endpoints, and for TLS also --cacert, --cert and --key. Variables such as
+  ETCDCTL_ENDPOINTS work too, and "context add NAME" saves the settings. On a
+  member's host, --local finds them. To try the commands, run "sandbox".
+  For the v2 API of etcd 3.3 to 3.5, set ETCDCTL_API=2.`,
+};
 
-const aliasesBlock = (command: TreeCommand): string =>
-  command.aliases().length === 0 ? '' : `\nAliases:\n  ${[command.name(), ...command.aliases()].join(', ')}\n`;
-
-/**
- * Returns a command's examples. If both etcdctl and etcdutl have the command, the examples use the name of the running
- * tool.
- */
-export function examplesOf(path: readonly CommandNode[], { examples }: AnyCommand): string[] {
-  const own = new RegExp(`\\betcd[cu]tl ${names(path.slice(1))}\\b`, 'g');
-  return [...new Set(examples.map((example) => exampleText(example).replace(own, names(path))))];
-}
-
-const indented = (text: string): string => text.replaceAll(/^/gm, '  ');
-
-const MANUAL = `The guides begin at docs/README.md, in the source and in the npm package.
-The archive of a release has a man page for each command.`;
-
-function firstStepsBlock(adviser: Adviser, { firstSteps }: CommandNode, width: Width): string {
-  if (firstSteps === undefined) return '';
-  const { connecting, examples } = firstSteps;
-  const howToConnect = connecting === undefined ? '' : `\nTo connect:\n${helpProse(indented(connecting), width)}\n`;
-  return `${howToConnect}${examplesBlock(adviser, examples, width)}\nManual:\n${helpProse(indented(MANUAL), width)}\n`;
-}
+const MANUAL = `Manual:
+  The guides begin at docs/README.md, in the source and in the npm package.
+  The archive of a release has a man page for each command.
+`;
 
 const forV3 = (adviser: Adviser, example: string): string =>
   example.replace(/\betcdctl(?= ([^|;&)\n]*))/g, (tool, rest: string) =>
     [tool, ...adviser.flagsForV3(rest.split(' '))].join(' '),
   );
 
-function commandsBlock(heading: string, commands: readonly string[], width: Width): string {
-  const lines = indented(commands.join('\n')).split('\n');
-  return `\n${heading}:\n${lines.flatMap((line) => fitCommand(line, width ?? Infinity)).join('\n')}\n`;
+const exampleLines = (adviser: Adviser, { examples }: Page, width: Width): string =>
+  examples
+    .flatMap(([caption, command]) => [
+      ...wrapWords(caption, (width ?? Infinity) - '  # '.length).map((line) => `  # ${line}`),
+      ...fitCommand(`  ${forV3(adviser, command)}`, width ?? Infinity),
+    ])
+    .map((line) => `${line}\n`)
+    .join('');
+
+function pointersOf({ path, definition }: TreeCommand): string | undefined {
+  const [tool] = path;
+  const lines = [
+    definition === undefined && `For the help of a command, run "${names(path)} COMMAND --help".`,
+    hasOptionsCommand(tool) && `For the flags that all commands take, run "${tool?.name} options".`,
+  ];
+  return lines.filter(Boolean).join('\n') || undefined;
 }
-
-const examplesBlock = (adviser: Adviser, examples: readonly string[], width: Width): string =>
-  commandsBlock(
-    'Examples',
-    examples.map((example) => forV3(adviser, example)),
-    width,
-  );
-
-function recipeBlock(adviser: Adviser, path: readonly CommandNode[], width: Width): string {
-  const recipe = recipeInHelp(names(path.slice(1)));
-  return recipe === undefined
-    ? ''
-    : commandsBlock(helpProse(recipe.heading, width), recipe.commands.map(adviser.text), width);
-}
-
-const optionsLine = ([root]: readonly CommandNode[]): string =>
-  !hasOptionsCommand(root)
-    ? ''
-    : `Use "${root?.name} options" for a list of global command-line options (applies to all commands).\n`;
 
 const names = (path: readonly CommandNode[]): string => path.map((node) => node.name).join(' ');
 
 /** The output of `etcdctl options`. */
 export function optionsText(tool: CommandNode, width: Width): string {
-  return `The following options can be passed to any command:\n\n${flagList(tool.persistentFlags ?? {}, width)}`;
+  const groups = flagGroups(pageOf([tool]), tool.persistentFlags ?? {});
+  return joinSections(['The following options can be passed to any command:\n', ...flagSections(groups, width)]);
 }

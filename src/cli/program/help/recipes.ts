@@ -1,7 +1,6 @@
 /** Jobs that users try as a command or a flag of their own, and how each job is done. docs/guides/keys.md has the recipes. */
 import { type Detail, hint, type Message } from '../../../base/advice/message.ts';
-import { chain } from '../../../base/advice/printed-chain.ts';
-import { type Advice, etcdctl } from '../../../base/index.ts';
+import { etcdctl } from '../../../base/index.ts';
 import type { FlagSpecs } from '../../flags/index.ts';
 
 export const ttlOfKeyHint = (): Message =>
@@ -28,28 +27,6 @@ const recipes = (file: string): Readonly<Record<string, readonly Message[]>> => 
 export function recipeFor(word: string, argv: readonly string[]): readonly Message[] {
   const file = argv.slice(argv.indexOf(word)).find((each) => /^[^-].*\.(ya?ml|jsonl?)$/.test(each)) ?? 'FILE';
   return Object.entries(recipes(file)).find(([words]) => words.split(' ').includes(word))?.[1] ?? [];
-}
-
-interface HelpRecipe {
-  readonly heading: string;
-  readonly commands: readonly Advice[];
-}
-
-/** Returns the recipe for a job that people look for in the help of this command, but that needs other commands too. */
-export function recipeInHelp(command: string): HelpRecipe | undefined {
-  if (command === 'get') return { heading: 'To search in values', commands: [etcdctl`grep -F TEXT PREFIX`] };
-  if (command !== 'auth') return undefined;
-  return {
-    heading: 'To turn on authentication, after which every client needs a user',
-    commands: [
-      etcdctl`role add app`,
-      etcdctl`role grant-permission app readwrite /app/ --prefix`,
-      etcdctl`user add app`,
-      etcdctl`user grant-role app app`,
-      chain(etcdctl`user add root`, etcdctl`auth enable`),
-      etcdctl`get /app/ --prefix --user=app`,
-    ],
-  };
 }
 
 const TIME_FLAGS = new Set(['since', 'after', 'before', 'at', 'time', 'to-time', 'newer-than']);

@@ -17,19 +17,19 @@ const nodes = sourceNodes(/etcd[cu]tl|chain|pipeline|&&|\| /);
 const WITH_ETCDCTL = {
   'cli/browser/views/level.ts': 1,
   'cli/command-parts/values/restore-commands.ts': 5,
-  'cli/commands/auth/enable.ts': 1,
-  'cli/commands/doctor/doctor.ts': 1,
   // Its second chain has only `mv`.
   'cli/commands/help/topics.ts': 2,
   'cli/commands/snapshot/diff.ts': 1,
-  'cli/commands/txn/txn.ts': 1,
   'cli/program/failure.ts': 1,
-  'cli/program/help/recipes.ts': 1,
+  'cli/program/help/pages/cluster.ts': 2,
+  'cli/program/help/pages/writing.ts': 1,
 };
 
 /** These chains have only other programs, which no alias of etcdctl changes. */
 const WITHOUT_ETCDCTL = {
-  'cli/commands/snapshot/get.ts': 4,
+  'cli/program/help/pages/reading.ts': 4,
+  // `command` passes by an alias, and PowerShell has no alias with flags.
+  'cli/program/help/pages/tools.ts': 2,
   'ecosystem/distributions/records/rancher.ts': 1,
   'offline/rescue/inspect/unfinished.ts': 2,
   'offline/snapshot/member-files/access.ts': 1,

@@ -215,7 +215,7 @@ export const PASTES: readonly Paste[] = [
   },
   {
     title: 'the example that pipes a transaction',
-    covers: ['cli/commands/txn/txn.ts'],
+    covers: ['cli/program/help/pages/writing.ts'],
     expected: 'works',
     async run(desk) {
       const line = await example(desk, 'txn', /printf/);
@@ -224,7 +224,7 @@ export const PASTES: readonly Paste[] = [
   },
   {
     title: 'the example that pipes a log',
-    covers: ['cli/commands/doctor/doctor.ts'],
+    covers: ['cli/program/help/pages/cluster.ts'],
     expected: 'works',
     async run(desk) {
       const journal = 'journalctl() { echo "flag provided but not defined: -quota-backend-byte"; }';
@@ -265,8 +265,8 @@ export const PASTES: readonly Paste[] = [
     title: 'the search in values',
     expected: 'works',
     async run(desk) {
-      await put(desk.main, '/found', 'TEXT');
-      const typed = await desk.type(commandIn(await desk.type('etcdctl get --help'), /grep/).replace('PREFIX', '/'));
+      await put(desk.main, '/app/found', 'db1');
+      const typed = await desk.type(await example(desk, 'get', /grep/));
       return judge(typed, typed.text.includes('/found'));
     },
   },
@@ -283,7 +283,7 @@ export const PASTES: readonly Paste[] = [
   },
   {
     title: 'the example that enables authentication',
-    covers: ['cli/commands/auth/enable.ts', 'cli/program/help/recipes.ts'],
+    covers: ['cli/program/help/pages/cluster.ts'],
     expected: 'works',
     run: (desk) => enableAuth(desk, false),
   },

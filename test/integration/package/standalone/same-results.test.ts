@@ -8,7 +8,7 @@ import { etcdutlTree } from '../../../../src/cli/etcdutl-tree.ts';
 import { textOf } from '../../../support/advice.ts';
 import { tarOf, zipOf, zstdOf } from '../../../support/archives.ts';
 import { runCli } from '../../../support/cli.ts';
-import { allCommands } from '../../../support/command-tree.ts';
+import { allCommands, examplesOf } from '../../../support/command-tree.ts';
 import { RECORDED_RELEASES, recordedLogs } from '../../../support/etcd-logs/recorded.ts';
 import { run, shellQuote } from '../../../support/processes/run.ts';
 import { needs } from '../../../support/skipped.ts';
@@ -97,9 +97,10 @@ const MEASURED_FIELD = /((?:_ms|"db_size)": ?)[\d.]+/g;
 const withSortedMembers = (text: string): string =>
   text.replaceAll(/m\d=http[^,"\s]+(,m\d=http[^,"\s]+)+/g, (list) => list.split(',').toSorted().join(','));
 
-const examples = [...(await allCommands(etcdctlTree)), ...(await allCommands(etcdutlTree))].flatMap(
-  ([, command]) => command.examples,
-);
+const examples = [
+  ...(await allCommands(etcdctlTree, 'etcdctl')),
+  ...(await allCommands(etcdutlTree, 'etcdutl')),
+].flatMap(([name]) => examplesOf(name));
 
 describe('both builds', () => {
   needs('namespaces');

@@ -139,7 +139,7 @@ describe('flags', () => {
       '--data-dir',
       '--tls',
       '--auth',
-      'on one machine',
+      'only for tests',
       'etcdctl sandbox -- npm test',
     ]) {
       expect(io.out()).toContain(text);

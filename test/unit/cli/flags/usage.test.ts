@@ -1,20 +1,24 @@
-import { describe, expect, it } from 'vitest';
-import { string } from '../../../../src/cli/flags/index.ts';
-import { flagUsages } from '../../../../src/cli/flags/usage.ts';
-import { recorded } from './recorded.ts';
-import { specs } from './specs.ts';
+import { expect, it } from 'vitest';
+import { bool, duration, filePath, int64, string } from '../../../../src/cli/flags/index.ts';
+import { flagLines } from '../../../../src/cli/flags/usage.ts';
 
-describe('flagUsages', () => {
-  it('the flag help matches the text that pflag writes', () => {
-    expect(flagUsages(specs)).toBe(recorded<string>('usages')[0]);
-  });
-
-  it('the flag help is empty if there are no flags', () => {
-    expect(flagUsages({})).toBe('');
-  });
-
-  it('the flag help prints an unpaired backquote unchanged', () => {
-    expect(flagUsages({ a: string('', 'one ` only') })).toBe('      --a string   one ` only\n');
-    expect(flagUsages({ a: string('', 'a `$&` b') })).toBe('      --a $&   a $& b\n');
-  });
+it('flags keep the order of their table, and show their shorthand, a placeholder and their default', () => {
+  const specs = {
+    prefix: bool(false, 'match a prefix', { short: 'p' }),
+    output: filePath('the new file'),
+    dataDir: filePath('the data'),
+    limit: int64(10n, 'most results'),
+    toRev: int64(0n, 'the last revision'),
+    wait: duration('5s', 'how long'),
+    order: string('', 'the order', { values: ['up', 'down'] }),
+  };
+  expect(flagLines(specs).map(({ head, text }) => `${head.trim()}: ${text}`)).toEqual([
+    '-p, --prefix: match a prefix',
+    '--output FILE: the new file',
+    '--data-dir DIR: the data',
+    '--limit N: most results (default 10)',
+    '--to-rev REV: the last revision',
+    '--wait DURATION: how long (default 5s)',
+    '--order WORD: the order',
+  ]);
 });

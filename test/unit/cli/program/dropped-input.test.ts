@@ -2,9 +2,8 @@ import { expect, it } from 'vitest';
 import { etcdctlTree } from '../../../../src/cli/etcdctl-tree.ts';
 import { etcdutlTree } from '../../../../src/cli/etcdutl-tree.ts';
 import { argumentCount } from '../../../../src/cli/program/mistakes.ts';
-import { textOf } from '../../../support/advice.ts';
 import { runCli, runOffline } from '../../../support/cli.ts';
-import { allCommands } from '../../../support/command-tree.ts';
+import { allCommands, examplesOf } from '../../../support/command-tree.ts';
 import { fakeClient } from '../../../support/fakes/fake-client.ts';
 
 const REFUSAL = /(too many|is mistyped): nothing was done/;
@@ -20,7 +19,7 @@ it.each([
 ] as const)(
   'each command of %s refuses a surplus word at a shell, and a flag with a typographic dash',
   async (tool, tree) => {
-    for (const [name, { usage, examples }] of await allCommands(tree)) {
+    for (const [name, { usage }] of await allCommands(tree)) {
       const words = name.split(' ');
       const mistyped = await runOffline(tool, [...words, '–help'], SHELL);
       expect
@@ -29,9 +28,9 @@ it.each([
       const { most } = argumentCount(usage);
       if (most === Infinity) continue;
       // The example has valid arguments, so that no other mistake hides the surplus.
-      const example = examples
-        .map(textOf)
-        .find((line) => line.startsWith(`${tool} ${name}`) && !/[|<>'"$]|--log/.test(line));
+      const example = examplesOf(`${tool} ${name}`).find(
+        (line) => line.startsWith(`${tool} ${name}`) && !/[|<>'"$]|--log/.test(line),
+      );
       const line = [...(example?.split(' ').slice(1) ?? words), ...Array.from({ length: most + 1 }, () => 'surplus')];
       const { code, out, err } = await runOffline(tool, line, SHELL);
       expect.soft({ isRefused: code !== 0, out }, name).toEqual({ isRefused: true, out: '' });
@@ -107,11 +106,11 @@ it.each([
   ['etcdctl', etcdctlTree],
   ['etcdutl', etcdutlTree],
 ] as const)('each command of %s that lacks its argument shows a person an example', async (tool, tree) => {
-  for (const [name, { usage, examples }] of await allCommands(tree)) {
+  for (const [name, { usage }] of await allCommands(tree)) {
     if (argumentCount(usage).least === 0 && !['watch', 'compaction'].includes(name)) continue;
     expect
       .soft((await runOffline(tool, name.split(' '), { tty: true, columns: 200 })).err, name)
-      .toContain(examples[0]);
+      .toContain(examplesOf(`${tool} ${name}`)[0]);
   }
 });
 

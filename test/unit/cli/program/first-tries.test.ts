@@ -92,7 +92,7 @@ describe('exported keys in place of a snapshot', () => {
 });
 
 it('the help of put says how to write a value that begins with a dash', async () => {
-  expect((await runOffline('etcdctl', ['put', '--help'])).out).toMatch(/begins with a dash.* stdin, or write -- /);
+  expect((await runOffline('etcdctl', ['put', '--help'])).out).toMatch(/begins with a dash.* stdin, or put it\slast, after --/);
 });
 
 it.each(['ttl', 'lease timetolive'])(
@@ -120,7 +120,7 @@ it('wait KEY names a command that ends when the key exists', async () => {
 
 it('the help of get shows the search in values', async () => {
   expect((await runOffline('etcdctl', ['get', '--help'])).out).toContain(
-    'To search in values:\n  etcdctl grep -F TEXT PREFIX\n',
+    '# Search the values instead\n  etcdctl grep -F db1 /app/\n',
   );
 });
 
@@ -128,7 +128,7 @@ it("the recipe in the help of auth turns authentication on, and leaves the appli
   const own = await startCluster();
   try {
     const [recipe = ''] =
-      /(?<=needs a user:\n)( {2}.*\n)+/.exec((await runOffline('etcdctl', ['auth', '--help'])).out) ?? [];
+      /(?<=Examples:\n)( {2}.*\n)+/.exec((await runOffline('etcdctl', ['auth', '--help'])).out) ?? [];
     for (const command of recipe.match(/etcdctl [^\n&;]*[^\s&;]/g) ?? [])
       expect(await etcdctl(command.split(' ').slice(1), { tty: true, secrets: ['pw', 'pw'] }, own)).toMatchObject({
         code: 0,

@@ -10,7 +10,7 @@ const terminal = { tty: true, columns: 80, env: { NO_COLOR: '1' } };
 /** A single word is never broken, so that it can be copied. */
 const tooWide = (text: string): string[] =>
   text.split('\n').filter((line) => line.length > 80 && line.trim().includes(' '));
-const wordsOf = (text: string): string[] => text.split(/\s+/).filter((word) => word !== '\\');
+const wordsOf = (text: string): string[] => text.split(/\s+/).filter((word) => word !== '\\' && word !== '#');
 
 describe('help on a terminal of 80 columns', () => {
   it.each([
@@ -39,7 +39,7 @@ describe('a usage error', () => {
   });
 
   it('in a pipe, a usage error is followed by the full usage', async () => {
-    expect((await runCli(['get', '/app', '--prefx'], undefined)).err).toContain('Usage:\n  etcdctl get [options]');
+    expect((await runCli(['get', '/app', '--prefx'], undefined)).err).toContain('Usage:\n  etcdctl get <key>');
   });
 
   it.each(['get k --quorum --sort', 'watch k --forever', 'mk k v --ttl=5'])(

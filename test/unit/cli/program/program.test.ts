@@ -15,7 +15,6 @@ const leaves = (...names: readonly string[]): CommandNode[] =>
     load: async () =>
       defineCommand({
         usage: '',
-        examples: [],
         flags: {},
         offline: true,
         options: (_flags, { args }) => args,
