@@ -81,7 +81,7 @@ describe('a database from a stream', () => {
     files.fault = (operation) => (operation === 'remove' ? 'EBUSY' : undefined);
     const source = await openSource(chunks('ab', 'cde'), options);
     const path = `/tmp/${files.list('/tmp')[0]}`;
-    expect(Buffer.from(files.bytes(path)).toString()).toBe('abcde');
+    expect([files.bytes(path).length, readText(source.files, source.path)]).toEqual([5, 'abcde']);
     expect(files.stat(path)?.mode).toBe(0o600);
     files.fault = () => undefined;
     source.release();
