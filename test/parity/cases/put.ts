@@ -1,3 +1,4 @@
+import { asShellJob } from '../../support/processes/run.ts';
 import type { Case } from '../harness/case.ts';
 import { inEveryFormat } from '../harness/formats.ts';
 
@@ -18,7 +19,7 @@ export const putCases: readonly Case[] = [
   { line: 'etcdctl put', covers: ['B-017'] },
   {
     name: 'put of several words at an interactive shell',
-    line: "bash --norc -ic 'etcdctl put foo bar ignored; exit $?'",
+    line: asShellJob('etcdctl put foo bar ignored'),
     terminal: true,
     covers: ['B-017'],
     after: ALL,

@@ -93,9 +93,15 @@ export function shellQuote(word: string): string {
   return `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
-/** Puts a command line on a terminal of 80 by 24, as a job of a shell, like a command that a person has typed. */
-export const asTyped = (line: string): string =>
-  `stty cols 80 rows 24; exec bash -c ${shellQuote(`set -m; ${line}; exit $?`)}`;
+/**
+ * Returns a command that runs a line as a job of a shell, like a command that a person has typed. The line reaches that shell
+ * on stdin, because a shell with `-c` or a file counts as a script.
+ */
+export const asShellJob = (line: string): string =>
+  `bash -c ${shellQuote('exec bash 3<&0 <<<"$0"')} ${shellQuote(`set -m; { ${line}\n} <&3 3<&-; exit $?`)}`;
+
+/** Puts a command line on a terminal of 80 by 24, as a job of a shell. */
+export const asTyped = (line: string): string => `stty cols 80 rows 24; exec ${asShellJob(line)}`;
 
 /** A version manager's `python3` on PATH takes many times as long to start. */
 export const PYTHON = existsSync('/usr/bin/python3') ? '/usr/bin/python3' : 'python3';

@@ -4,7 +4,7 @@
  */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { connect } from '../../../../src/library/index.ts';
-import { runCli } from '../../../support/cli.ts';
+import { runPatiently } from '../../../support/cli.ts';
 import { findRelease, findReleases, lastOrEach, SERIES } from '../../../support/servers/binaries.ts';
 import { describeReleases } from '../../../support/servers/describe-etcd.ts';
 import { ALICE, ROOT } from '../../../support/servers/etcd-auth.ts';
@@ -46,7 +46,7 @@ describeReleases(releases, 'a transaction that writes and has a refused read, on
     expect(new Set(reads.map(({ header }) => header.revision)).size).toBe(1);
     const copies = reads.flatMap(({ kvs = [] }) => kvs);
     const flags = [`--endpoints=${cluster.endpoints.join(',')}`, `--user=${ROOT.name}:${ROOT.password}`];
-    const { out } = await runCli(['endpoint', 'hashkv', ...flags], openClient);
+    const { out } = await runPatiently(['endpoint', 'hashkv', ...flags], openClient);
     const hashes = out.match(/(?<=^\S+, )\d+/gm) ?? [];
     expect(hashes).toEqual([hashes[0], hashes[0], hashes[0]]);
     return copies.length;
@@ -55,7 +55,7 @@ describeReleases(releases, 'a transaction that writes and has a refused read, on
   async function txn(compare: string, success: string, failure = '') {
     const stdin = [compare, success, failure].map((part) => (part === '' ? '\n' : `${part}\n\n`)).join('');
     const login = `--user=${ALICE.name}:${ALICE.password}`;
-    return runCli(['txn', `--endpoints=${cluster.endpoints[0]}`, login], openClient, { stdin });
+    return runPatiently(['txn', `--endpoints=${cluster.endpoints[0]}`, login], openClient, { stdin });
   }
 
   const NEVER = 'version("app/config") = "0"';
@@ -154,7 +154,7 @@ describeReleases(releases, 'a transaction that writes and has a refused read, on
         ['lock', name],
         ['elect', name, 'v'],
       ]) {
-        expect(await runCli([...words, ...flags], openClient)).toMatchObject(denied);
+        expect(await runPatiently([...words, ...flags], openClient)).toMatchObject(denied);
         expect(await copiesOf(name)).toBe(0);
       }
       await using etcd = await connect({ endpoints: [cluster.endpoints[0]!], user: ALICE });

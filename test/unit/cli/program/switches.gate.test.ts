@@ -6,8 +6,7 @@ import { flagName } from '../../../../src/cli/flags/index.ts';
 import { runOn } from '../../../../src/cli/io/run.ts';
 import type { CommandNode } from '../../../../src/cli/program/command-node.ts';
 import { parse } from '../../../../src/cli/program/parse.ts';
-import { textOf } from '../../../support/advice.ts';
-import { allCommands } from '../../../support/command-tree.ts';
+import { allCommands, examplesOf } from '../../../support/command-tree.ts';
 import { fakeIo } from '../../../support/fakes/fake-io.ts';
 import { wordsOf } from '../../../support/words.ts';
 
@@ -36,9 +35,9 @@ async function optionsOf(tool: CommandNode, argv: readonly string[], key: string
 
 const switches = await Promise.all(
   [etcdctlTree, etcdutlTree].map(async (tool) =>
-    (await allCommands(tool)).flatMap(([name, { flags, examples }]) => {
-      const lines = examples
-        .map((example) => /\betcd[cu]tl ([^|<>;&$]*)/.exec(textOf(example))?.[1]?.trim() ?? '')
+    (await allCommands(tool)).flatMap(([name, { flags }]) => {
+      const lines = examplesOf(`${tool.name} ${name}`)
+        .map((example) => /\betcd[cu]tl ([^|<>;&$]*)/.exec(example)?.[1]?.trim() ?? '')
         .filter((line) => `${line} `.startsWith(`${name} `));
       return Object.entries(flags)
         .filter(
