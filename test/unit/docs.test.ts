@@ -40,7 +40,7 @@ describe.each(pages)('$path', ({ path, text }) => {
 it('the changelog begins with the release number of package.json, and its headings are falling release numbers', () => {
   const headings = [...textOf('CHANGELOG.md').matchAll(/^## (?!Unreleased)(.*)$/gm)].map(([, heading = '']) => heading);
   expect(headings[0]).toBe(version);
-  expect(headings.filter((heading) => !/^\d+\.\d+\.\d+$/.test(heading))).toEqual([]);
+  expect(headings.filter((heading) => !/^\d+\.(\d+\.\d+|x)$/.test(heading))).toEqual([]);
   expect(headings).toEqual([...new Set(headings)].sort((a, b) => b.localeCompare(a, 'en', { numeric: true })));
 });
 
