@@ -52,13 +52,15 @@ export class Site {
 
   async begin(): Promise<void> {
     const { snapshotsOften, joinsInTurn, hasAuth } = this.setUp;
+    // A member of etcd 3.3.15 that learns of authentication from a Raft snapshot refuses all tokens until it restarts.
+    const refusesTokens = hasAuth && this.scene.release.series === '3.3';
     const flags = {
       'initial-cluster': initialCluster(this.machines.map(({ host }) => host)),
       'heartbeat-interval': '100',
       'election-timeout': '700',
       // Otherwise etcd refuses a change of the member list for five seconds after each start.
       'strict-reconfig-check': 'false',
-      ...(snapshotsOften && { 'snapshot-count': '10' }),
+      ...(snapshotsOften && !refusesTokens && { 'snapshot-count': '10' }),
       ...(this.scene.release.series !== '3.3' && { 'log-level': 'info', 'bcrypt-cost': '4' }),
     };
     for (const machine of this.machines) machine.start({ ...flags, ...(joinsInTurn && (await this.#admit(machine))) });
