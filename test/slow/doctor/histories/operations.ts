@@ -100,10 +100,10 @@ async function rewriteKeys(site: Site): Promise<void> {
   }
 }
 
-/** Starts two members without the third, and lets their cluster pass its term, index and revision. */
+/** Lets two members pass the term, index and revision of the third. They create no key that would give them away. */
 async function outrun(site: Site, machines: readonly Machine[]): Promise<void> {
   for (const machine of machines) machine.start();
-  await site.write();
+  await site.serving();
   for (const machine of [...machines, ...machines, ...machines]) {
     const { header } = (await machine.ask('kv/range', { key: base64('probe') })) ?? {};
     if (header === undefined) return;
@@ -133,6 +133,8 @@ const OPERATIONS = {
   async 'found the cluster anew, delete its keys and write them again'(site, machines) {
     await kill(site, site.machines);
     await wipe(site, machines);
+    for (const machine of machines) machine.start();
+    await site.write();
     await outrun(site, machines);
     await rewriteKeys(site);
   },
