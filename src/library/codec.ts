@@ -14,7 +14,7 @@ export const text: Codec<string> = {
   encode(value) {
     if (typeof value !== 'string') {
       const codec = isBytes(value) ? 'bytes' : 'json()';
-      const cure = value === undefined ? '' : `; to store such a value, use withValues(${codec})`;
+      const cure = value === undefined ? '' : `; to store this value, use withValues(${codec})`;
       throw new TypeError(`expected a string, not ${typeName(value)}${cure}`);
     }
     if (/[\ud800-\udfff]/u.test(value)) throw new TypeError('UTF-8 cannot store a lone surrogate');
@@ -22,7 +22,7 @@ export const text: Codec<string> = {
   },
   decode(value) {
     const decoded = utf8DecodeStrict(value);
-    if (decoded === undefined) throw new TypeError('not valid UTF-8; to read such a value, use withValues(bytes)');
+    if (decoded === undefined) throw new TypeError('not valid UTF-8; to read this value, use withValues(bytes)');
     return decoded;
   },
 };

@@ -12,7 +12,7 @@ export const v2Globals = {
   endpoints: string('', 'client URLs, separated by commas (default http://127.0.0.1:2379,http://127.0.0.1:4001)'),
   certFile: string('', 'the client certificate'),
   keyFile: string('', 'the key of the client certificate'),
-  caFile: string('', "the authorities that the server's certificate is verified with"),
+  caFile: string('', "the CAs that the server's certificate is verified with"),
   username: string('', 'NAME:PASSWORD, or NAME to be asked for the password', { short: 'u' }),
   timeout: duration('2s', 'how long one endpoint may take to begin its answer'),
   totalTimeout: duration('5s', 'how long a request may take, except a watch'),

@@ -89,7 +89,7 @@ const closedByPeer: ReadonlySet<string> = new Set([OwnFailureCode.Closed, 'ECONN
 
 const fixedCauses: Readonly<Record<string, Explanation>> = {
   CERT_HAS_EXPIRED: {
-    cause: "TLS: the server's certificate (or its authority's) has expired",
+    cause: "TLS: the server's certificate (or its CA's) has expired",
     hint: "renew the server's certificate, remove expired certificates from its --cert-file, or check this machine's clock",
   },
   CERT_NOT_YET_VALID: {
@@ -112,7 +112,7 @@ const fixedCauses: Readonly<Record<string, Explanation>> = {
     hint: "issue the server's certificate with its names as subjectAltName",
   },
   [OwnFailureCode.WeakSignature]: {
-    cause: "TLS: the server's certificate (or its authority's) is signed with SHA-1 or MD5, which can be forged",
+    cause: "TLS: the server's certificate (or its CA's) is signed with SHA-1 or MD5, which can be forged",
     hint: "issue the server's certificate anew, signed with SHA-256",
   },
   [OwnFailureCode.AlpnRefused]: {
@@ -131,7 +131,7 @@ function explainAuthority({ tls }: Situation): Explanation {
   if (tls === undefined || tls.caFile === '') {
     return {
       cause,
-      hint: advice`give the certificate of the authority that signed it with ${askedFlags('--cacert=FILE (ETCDCTL_CACERT)')}`,
+      hint: advice`give the certificate of the CA that signed it with ${askedFlags('--cacert=FILE (ETCDCTL_CACERT)')}`,
       needsTls: true,
     };
   }
@@ -213,7 +213,7 @@ const rejectionHint = (problem: Problem | undefined): string =>
 
 function reasonOf(alert: string): string {
   if (alert.includes('UNKNOWN_CA')) {
-    return 'it is signed by an authority that the server does not trust (its --trusted-ca-file)';
+    return 'it is signed by a CA that the server does not trust (its --trusted-ca-file)';
   }
   // The server rejected the client certificate as expired. It is valid by this machine's clock (certificateProblem
   // checked that), so the server's clock must differ.

@@ -62,7 +62,7 @@ export interface Service {
   readonly killAll?: (dataDir: string | undefined) => string;
 }
 
-/** Where to configure etcd in a distribution that regenerates the member's definition and so undoes manual edits. */
+/** Where to configure etcd in a distribution that regenerates the member's settings and so undoes manual edits. */
 export interface GeneratedSettings {
   /** Where flags are configured. */
   readonly flags: string;

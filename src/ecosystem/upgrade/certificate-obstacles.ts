@@ -18,7 +18,7 @@ function clientsNeedCertificates(member: MemberFacts): Found {
   const text =
     'from 3.4 on, --trusted-ca-file makes it refuse clients without a certificate, even without --client-cert-auth';
   const remove = member.advice?.setFlag('trusted-ca-file', undefined) ?? 'remove --trusted-ca-file';
-  return { level: 'warn', text, fix: `give every client a certificate of that authority, or ${remove}` };
+  return { level: 'warn', text, fix: `give every client a certificate of that CA, or ${remove}` };
 }
 
 function peersNeedCertificates(member: MemberFacts): Found {

@@ -65,7 +65,8 @@ export function settingObstacles(step: Step, { definition, running, advice }: Me
       const obstacle = obstacleOf({ ...problem, setting: { ...problem.setting, file: undefined } });
       const text = `${obstacle.text}, which the running process has`;
       if (lasting.some((each) => isSame(each, problem))) return { ...obstacle, text };
-      const fix = 'its definition is already corrected: restart etcd with its current release, and check again';
+      const fix =
+        'its manifest or unit file is already corrected: restart etcd with its current release, and check again';
       return { ...obstacle, level: 'warn', text, fix };
     });
   return [...defined.map(obstacleOf), ...ofProcess];

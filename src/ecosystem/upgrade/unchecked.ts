@@ -46,7 +46,7 @@ function uncheckedSettings(step: Step, member: MemberFacts, level: Level, onItsH
   if (definition === undefined) {
     const isRunning = version !== undefined;
     const fix = isRunning ? onItsHost : "add --definition=FILE with the member's manifest, unit or configuration file";
-    return [notChecked(level, 'not checked without its definition: removed settings', fix)];
+    return [notChecked(level, 'not checked without its manifest or unit file: removed settings', fix)];
   }
   const fix = stored === undefined ? onItsHost : undefined;
   const gaps = definition.gaps.map((gap) => notChecked(level, `not all settings are checked: ${gap}`, fix));

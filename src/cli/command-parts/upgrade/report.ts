@@ -85,7 +85,7 @@ function verdictLine({ verdict, from, to, obstacles, steps: [next, following] }:
   // back.
   const isUnderWay = obstacles.every(({ level, code }) => level !== 'fail' || code === 'cluster-version');
   const downgrade = compareReleases(next?.to ?? to, '3.6') < 0 ? '' : '`downgrade`, or ';
-  const back = `. Once all members run ${next?.to}, the way back is ${downgrade}a snapshot from before the step`;
+  const back = `. Once all members run ${next?.to}, you can return only with ${downgrade}a snapshot from before the step`;
   return {
     safe: `${step} is safe${again}${back}`,
     partial: `no obstacle to ${step} was found, but not everything was checked${again}${back}`,

@@ -30,7 +30,7 @@ export function deletedBeforeLines(deleted: DeletedObjects | 'unreadable' | unde
   const oneByOne = 'by its key and its revision, after the namespace is back';
   const fix =
     together === undefined
-      ? `if you need such an object, restore it ${oneByOne}`
+      ? `if you need one of these objects, restore it ${oneByOne}`
       : together.count === objects.length
         ? `to restore them too, use --rev=${together.revision} instead of --rev=${revision}`
         : `to restore the first ${together.count} too, use --rev=${together.revision} instead of --rev=${revision}. Restore any other object ${oneByOne}`;

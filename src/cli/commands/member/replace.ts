@@ -145,7 +145,7 @@ function newNodeNote(dead: Member | undefined, peerUrls: readonly string[]): Adv
   const entry = dead && { id: dead.ID, hasStarted: true };
   const { steps } = wayBack({ entry, peerUrls, distribution: 'kubeadm' }, 'new');
   return advice`Note: go on only if the new member's host has etcd's manifest and certificates. A kubeadm node that is new, or was installed again, needs kubeadm join, which fails after member replace.
-For such a node, ${stepByStep(steps)}`;
+For a new or reinstalled node, ${stepByStep(steps)}`;
 }
 
 /** @param rest the plan for the case that an earlier run has removed the member */

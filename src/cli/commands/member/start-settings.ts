@@ -63,7 +63,7 @@ export function startSettingsAs(
           ...settings.map(([flag, value]) => shellWord(`--${flag}=${value}`)),
         ]
       : [
-          "Set these keys in the new etcd's configuration file (with such a file, etcd ignores flags and variables):",
+          "Set these keys in the new etcd's configuration file (with a configuration file, etcd ignores flags and variables):",
           ...settings.map(([flag, value]) => `${flag}: ${JSON.stringify(value)}`),
         ];
   return lines.join('\n');

@@ -80,7 +80,7 @@ function backupHints(options: Options): Detail[] {
   return [
     hint`a snapshot from before the compaction has this history: ${rollbackCommand(options, { from: 'SNAPSHOT' })}`,
     hint`or make the keys equal to an older backup: ${fromBackup}`,
-    hint`such a backup may be recoverable from a member's write-ahead log: ${etcdutl`salvage DATA-DIR --to-rev=${revision} --output=BACKUP`}`,
+    hint`the older backup may be recoverable from a member's write-ahead log: ${etcdutl`salvage DATA-DIR --to-rev=${revision} --output=BACKUP`}`,
   ];
 }
 

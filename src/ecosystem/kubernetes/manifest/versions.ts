@@ -64,7 +64,9 @@ export function convertToServedVersion(draft: Draft): string | undefined {
   if (definition !== undefined) return convertCustomResource(draft, group, version);
   if (draft.isCustom === true && hasStatus(stored)) {
     object['status'] = objectAt(stored, 'status');
-    draft.warnings.push('its definition cannot be read; if status is a subresource, Kubernetes drops the status');
+    draft.warnings.push(
+      'its CustomResourceDefinition cannot be read; if status is a subresource, Kubernetes drops the status',
+    );
   }
   if (apiVersion === 'apiextensions.k8s.io/v1beta1') return convertBetaDefinition(draft);
   if (target?.release !== undefined && draft.isCustom !== true) return convertForRelease(draft, target, target.release);

@@ -42,6 +42,6 @@ export function readDefinitionWith(readers: readonly LaunchReader[], file: strin
   const launch = podLaunch(document, file, root);
   if (launch !== undefined) return definitionOf(launch);
   throw new TextError(
-    `read ${file}: not the definition of an etcd member (a pod, a systemd unit, an environment file or a configuration file)`,
+    `read ${file}: not a pod manifest, systemd unit, environment file or configuration file of an etcd member`,
   );
 }

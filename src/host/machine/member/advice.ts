@@ -61,7 +61,7 @@ export function adviceFor(distribution: Distribution | undefined, definition: De
       const change = edit(flag, value);
       if (generator === undefined) return placed(change);
       if (undoesEdits) return throughGenerator(flag, value);
-      return `${placed(change)}, and also in ${originOf(change.kind)}, because ${title} regenerates the member's definition`;
+      return `${placed(change)}, and also in ${originOf(change.kind)}, because ${title} regenerates the member's settings`;
     },
     setFlagOnce: (flag, value) => (undoesEdits ? throughGenerator(flag, value) : placed(edit(flag, value))),
     locate(flag, value) {
@@ -72,7 +72,7 @@ export function adviceFor(distribution: Distribution | undefined, definition: De
     },
     origin: (kind) =>
       generator &&
-      `${title} regenerates the member's definition, so also change ${originOf(kind)} if it has this setting`,
+      `${title} regenerates the member's settings, so also change ${originOf(kind)} if it has this setting`,
     release() {
       if (generator === undefined) return undefined;
       if (generator.release === undefined) return `etcd's version is determined by the version of ${title}`;

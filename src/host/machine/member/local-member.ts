@@ -159,7 +159,7 @@ function warningsOf(candidate: Candidate, differences: readonly Difference[]): s
     ...(nextStart?.warnings ?? []),
     ...(nextStartError === undefined
       ? []
-      : [`etcd runs, but its definition cannot be read: ${messageOf(nextStartError)}`]),
+      : [`etcd runs, but its manifest or unit file cannot be read: ${messageOf(nextStartError)}`]),
     ...differences.map(differenceText),
     ...manifestCopies.map(
       (file) => `the kubelet also reads ${file}, and may start etcd from that copy: move it out of the folder`,
@@ -197,7 +197,7 @@ function withUsualFiles(failed: Candidate, root: string): Candidate {
 
 function originOf({ running, nextStart, source, pid }: Candidate): string {
   const definition = running ?? nextStart;
-  if (definition === undefined) return `without its definition: from the defaults and ${source}`;
+  if (definition === undefined) return `without its manifest or unit file: from the defaults and ${source}`;
   const files = new Set([source, ...(nextStart ?? definition).settings.map(({ file }) => file)]);
   const process = running === undefined || running.source === source ? '' : ` and process ${pid}`;
   const data = definition.dataDir === undefined ? '' : `; data in ${definition.dataDir}`;

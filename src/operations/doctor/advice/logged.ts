@@ -87,7 +87,7 @@ export const longestOf = ({ count, longestMs }: LogEvent): string =>
   !longestMs || longestMs < 1 ? '' : ` (${count === 1 ? '' : 'up to '}${formatMs(Math.round(longestMs))})`;
 
 const cutNote = ({ isCut }: LogEvent): string =>
-  isCut ? '. The line is cut, so doctor has judged it by its beginning' : '';
+  isCut ? '. The line is cut, so doctor has checked only its beginning' : '';
 
 const largeResponseOf = ({ largestResponseBytes = 0 }: LogEvent): string =>
   largestResponseBytes < LARGE_RESPONSE_BYTES

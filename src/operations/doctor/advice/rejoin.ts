@@ -110,7 +110,7 @@ export async function waysBack(facts: Facts, proof: Absence) {
 }
 
 /** etcd ignores all flags beside a configuration file. */
-const ANY_PLACE = 'or force-new-cluster: true in its configuration file, if it has such a file';
+const ANY_PLACE = 'or force-new-cluster: true in its configuration file, if it has one';
 
 /** The way back to a quorum, if a member that counts for it cannot run. */
 export function withoutNewMember(members: readonly Member[], facts?: Facts): Fix {

@@ -85,4 +85,4 @@ export const withRenewal = <Item extends Classified, Kind extends Item['kind']>(
   when(evidence, kind, async (item, facts) => describe(item, await renewalFor(facts, item.subject), facts));
 
 export const NEW_AUTHORITY_FIX = 'create a new certificate authority, and reissue all certificates with it';
-export const NEW_INTERMEDIATE_FIX = 'renew the intermediate authority, and replace it in that file';
+export const NEW_INTERMEDIATE_FIX = 'renew the intermediate CA, and replace it in that file';

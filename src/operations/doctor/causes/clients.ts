@@ -138,7 +138,7 @@ async function refusingServers({ apiServer }: Facts, urls: readonly string[]): P
   return (
     urls.length > 0 && {
       text: `the API server of this node cannot connect to etcd with its own URL and files, so it cannot work: ${refusals.join('; ')}`,
-      fix: "make --etcd-servers, --etcd-cafile, --etcd-certfile and --etcd-keyfile in the API server's manifest or unit fit etcd's client URL and authority. If they do, run doctor on the host of that etcd",
+      fix: "make --etcd-servers, --etcd-cafile, --etcd-certfile and --etcd-keyfile in the API server's manifest or unit fit etcd's client URL and CA. If they do, run doctor on the host of that etcd",
       values: { servers: urls.join(',') },
       coveredBy: CERTIFICATES,
     }

@@ -142,7 +142,7 @@ export const dataInMemory = warning('data-in-memory', {
       fix: inTurn(
         save,
         advice.stop,
-        phrase`copy its files to a disk with ${command(copy, 'data')}, and use ${changes} ${advice.locate?.('data-dir')?.place ?? "in etcd's definition"}`,
+        phrase`copy its files to a disk with ${command(copy, 'data')}, and use ${changes} ${advice.locate?.('data-dir')?.place ?? "in etcd's manifest or unit file"}`,
         advice.start,
       ),
       values: { path },

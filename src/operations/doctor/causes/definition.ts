@@ -52,7 +52,7 @@ async function refusedByLoggedRelease(facts: Facts): Promise<Detections> {
 
 export const settingRefused = failure('setting-refused', {
   summary:
-    "The definition has a misspelt flag, an invalid value, or another setting that is refused by every etcd release that can read the member's data. That includes an election timeout below five heartbeat intervals or above 50 s, an `https://` listener without a certificate, a listener at a host name or at a port that another listener covers, a missing `WorkingDirectory`, and a second `ExecStart`.",
+    "The manifest or unit file has a misspelt flag, an invalid value, or another setting that is refused by every etcd release that can read the member's data. That includes an election timeout below five heartbeat intervals or above 50 s, an `https://` listener without a certificate, a listener at a host name or at a port that another listener covers, a missing `WorkingDirectory`, and a second `ExecStart`.",
   explains: ['member-stopped'],
   node: forEach(situations, (situation) => {
     const { node, isRunning } = situation;
@@ -74,7 +74,7 @@ export const settingRefused = failure('setting-refused', {
 });
 
 export const settingIgnored = warning('setting-ignored', {
-  summary: 'The definition has a misspelt variable or key, which etcd ignores.',
+  summary: 'The manifest or unit file has a misspelt variable or key, which etcd ignores.',
   node: forEach(situations, ({ node, stored, isRunning }) =>
     (node.isGenerated ? [] : node.mistakes()).map((mistake) => {
       if (mistake.kind !== 'unknown' || mistake.setting.kind === 'flag') return false;
@@ -92,7 +92,7 @@ export const settingIgnored = warning('setting-ignored', {
 });
 
 export const forceNewCluster = failure('force-new-cluster', {
-  summary: 'The definition still has `--force-new-cluster`. In a cluster of one member, this is a warning.',
+  summary: 'The manifest or unit file still has `--force-new-cluster`. In a cluster of one member, this is a warning.',
   explains: ['member-stopped'],
   node: forEach(situations, (situation) => {
     const { node, own, storedList } = situation;
@@ -115,17 +115,17 @@ export const forceNewCluster = failure('force-new-cluster', {
 });
 
 export const definitionDiffers = warning('definition-differs', {
-  summary: 'The process runs with settings that differ from its definition, or the definition cannot be read.',
+  summary: 'The process runs with settings that differ from its manifest or unit file, or that file cannot be read.',
   node: forEach(situations, ({ node }) => {
     const { differences, definitionError, advice, unmountedData } = node;
     // The restart that applies the definition would leave the member without its data, or fail.
     if (unmountedData !== undefined || node.mistakes().some(({ kind }) => kind === 'second-command')) return false;
     if (definitionError !== undefined)
       return {
-        text: `it runs, but its definition cannot be read: ${definitionError}`,
+        text: `it runs, but its manifest or unit file cannot be read: ${definitionError}`,
         fix: 'correct that file before the next start',
       };
-    const fix = phrase`if the definition is right, ${inTurn(advice.reload, advice.restart)}; otherwise change the definition back`;
+    const fix = phrase`if the manifest or unit file is right, ${inTurn(advice.reload, advice.restart)}; otherwise change the file back`;
     return differences.map((each) => ({ text: differenceText(each), fix }));
   }),
 });

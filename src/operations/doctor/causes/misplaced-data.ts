@@ -42,7 +42,7 @@ export const dataOutsideVolumes = failure('data-outside-volumes', {
     const instead = found?.hasKeys ? advice`. To keep the container's data instead, mount a new folder${restore}` : '';
     return {
       text: `its data directory ${path} is outside every volume of its container, so it is not the node's folder of that name, and a new container starts without this data${onNode}`,
-      fix: phrase`before you restart etcd or edit its definition, save the data with ${inline(save)}; then ${mount}${found ? advice`, and restore nothing into that folder${instead}` : restore}`,
+      fix: phrase`before you restart etcd or edit its settings, save the data with ${inline(save)}; then ${mount}${found ? advice`, and restore nothing into that folder${instead}` : restore}`,
       values: { path },
     };
   }),

@@ -50,7 +50,7 @@ function unreadCertificates({ state, isReached, unread }: MemberReadings): Obser
 export const node: Observer = async (facts) => {
   const [situation] = await situations(facts);
   if (situation === undefined) {
-    const text = 'not checked: it needs the definition or the process of a member';
+    const text = 'not checked: it needs the manifest, the unit file or the process of a member';
     return [unknown('not-checked', text, undefined, facts.host ? undefined : "run doctor --local on a member's node")];
   }
   const { subject, stored } = situation;

@@ -30,7 +30,7 @@ export const GAPS = {
 export const SKIPS = {
   'skip-requested': 'The check was left out with `--skip`.',
   'reported-elsewhere': 'The check has found a cause that another check reports more exactly.',
-  'too-little-evidence': 'A member has done too little work to be judged, or the figures could not be read.',
+  'too-little-evidence': 'A member has done too little work to be checked, or the figures could not be read.',
   'not-compared': "Without `--hash`, the members' data is compared only where that is cheap and possible.",
   'end-of-log': 'The log of `--log` shows no problem, but says nothing about the time after its last line.',
   'out-of-reach': 'A member or a file cannot be reached from here.',

@@ -85,7 +85,7 @@ export const disk = overMetrics(disks, 'its disk', ({ subject, syncs, commits, s
   // The number of log syncs decides whether there is enough evidence, because every write is synced but commits are
   // batched.
   if (syncs === undefined) {
-    const text = `fewer than ${MIN_SAMPLES} syncs since the member started, too few to judge its disk`;
+    const text = `fewer than ${MIN_SAMPLES} syncs since the member started, too few to check its disk`;
     return skipped('too-little-evidence', text, subject);
   }
   const rare = stalls.filter(({ count }) => count >= MIN_UNDATED_STALLS).slice(0, 1);
@@ -99,7 +99,7 @@ export const disk = overMetrics(disks, 'its disk', ({ subject, syncs, commits, s
 
 const toPeers = overMetrics(roundTrips, 'its round trips', ({ subject, peer, latency }) => {
   if (latency !== undefined) return percentiles(subject, latency, peer);
-  const text = `fewer than ${MIN_SAMPLES} round trips to a peer, too few to judge the network`;
+  const text = `fewer than ${MIN_SAMPLES} round trips to a peer, too few to check the network`;
   return skipped('too-little-evidence', text, subject);
 });
 

@@ -129,7 +129,7 @@ export function checkAuthority(
     return invalid(certificate, 'may not sign certificates: its key usage lacks keyCertSign');
   const maximum = integer(constraints[1], Infinity);
   return intermediates > maximum
-    ? invalid(certificate, `allows at most ${maximum} intermediate authorities (pathlen)`)
+    ? invalid(certificate, `allows at most ${maximum} intermediate CAs (pathlen)`)
     : undefined;
 }
 

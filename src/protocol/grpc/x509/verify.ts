@@ -125,5 +125,5 @@ function checkConstraints(leaf: Certificate, chain: readonly Certificate[]): Pro
     const violation = violationOf(authority, chain.slice(0, at));
     if (violation !== undefined) return invalid(authority, `has name constraints, and ${violation}`);
   }
-  return satisfiesPolicies(chain) ? undefined : invalid(leaf, 'lacks a certificate policy that its authority requires');
+  return satisfiesPolicies(chain) ? undefined : invalid(leaf, 'lacks a certificate policy that its CA requires');
 }

@@ -58,7 +58,7 @@ export function guardRefusal(settings: ServerSettings, values: FlagValues): stri
     if (isGivenEmpty(values, hostnames)) return `--${hostnames} is empty: give a host name, or leave the setting out`;
     const guards = guardsOf(side).join(', ');
     if (guards !== '' && isGenerated(tls) && hasTlsListener && (name === 'client' || hasPeers(settings)))
-      return `--${prefix}auto-tls cannot be combined with ${guards}, because automatic TLS has no authority that signs certificates: give --${prefix}cert-file and --${prefix}key-file instead of --${prefix}auto-tls`;
+      return `--${prefix}auto-tls cannot be combined with ${guards}, because automatic TLS has no CA that signs certificates: give --${prefix}cert-file and --${prefix}key-file instead of --${prefix}auto-tls`;
   }
   return undefined;
 }

@@ -144,7 +144,7 @@ describeNewestEtcd('--local', (release) => {
     const path = root.put('/var/lib/rancher/k3s/server/tls/etcd/peer-ca.crt', old.cert);
     expect(await etcdctl('doctor', '--only=certificates')).toMatchObject({
       code: 1,
-      out: expect.stringContaining(`the authority in ${path} has expired`),
+      out: expect.stringContaining(`the CA in ${path} has expired`),
     });
   });
 

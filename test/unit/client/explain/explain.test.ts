@@ -123,7 +123,7 @@ describe("the server's certificate", () => {
   ])('the TLS error %s is explained as a server certificate from an unknown CA', (code) => {
     expect(atEndpoint(transport('tls', code))).toEqual([
       "https://etcd:2379: TLS: the server's certificate is signed by an unknown authority",
-      'give the certificate of the authority that signed it with --cacert=FILE (ETCDCTL_CACERT)',
+      'give the certificate of the CA that signed it with --cacert=FILE (ETCDCTL_CACERT)',
     ]);
     expect(atEndpoint(transport('tls', code), { tls: bare })[1]).toMatch(/^give/);
     expect(atEndpoint(transport('tls', code), { tls: files })).toEqual([
@@ -178,7 +178,7 @@ describe("the client's certificate", () => {
     ['ERR_SSL_SSLV3_ALERT_BAD_CERTIFICATE', 'cli.crt'],
     [
       'ERR_SSL_TLSV1_ALERT_UNKNOWN_CA',
-      'cli.crt: it is signed by an authority that the server does not trust (its --trusted-ca-file)',
+      'cli.crt: it is signed by a CA that the server does not trust (its --trusted-ca-file)',
     ],
     ['ERR_SSL_SSLV3_ALERT_CERTIFICATE_EXPIRED', "cli.crt: by the server's clock it has expired"],
     ['ERR_SSL_SSLV3_ALERT_UNSUPPORTED_CERTIFICATE', 'cli.crt: unsupported certificate'],

@@ -98,7 +98,7 @@ describe("the server's certificate", () => {
     const endpoint = `https://${await secureServer()}`;
     expect(await trouble(endpoint)).toEqual([
       `${endpoint}: TLS: the server's certificate is signed by an unknown authority`,
-      'hint: give the certificate of the authority that signed it with --cacert=FILE (ETCDCTL_CACERT)',
+      'hint: give the certificate of the CA that signed it with --cacert=FILE (ETCDCTL_CACERT)',
     ]);
   });
 

@@ -228,8 +228,8 @@ describe('a file that cannot be used', () => {
     [`name: &a ${'a'.repeat(3000)}\nb: [${'*a,'.repeat(700)}]`, 'with its aliases expanded is larger than 2 MiB'],
     ['name: &a [*a]', 'deeper than 500 levels'],
     [`name: ${'['.repeat(101)}`, 'deeper than 100 levels in line 1'],
-    ['hunter2', 'not the definition of an etcd member'],
-    [pod({ command: ['etcd', 'grpc-proxy', 'start'] }), 'not the definition of an etcd member'],
+    ['hunter2', 'or configuration file of an etcd member'],
+    [pod({ command: ['etcd', 'grpc-proxy', 'start'] }), 'or configuration file of an etcd member'],
   ])('an invalid member definition is refused without quoting its content (%#)', (text, message) => {
     expect(() => read(text, { '/e': '' })).toThrow(message);
     expect(() => read(text)).not.toThrow('hunter2');

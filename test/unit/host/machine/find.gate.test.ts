@@ -86,7 +86,7 @@ describe('a node that differs from the defaults', () => {
     renameSync(root.at(MANIFEST), root.at('/etc/kubernetes/etcd.yaml'));
     expect(await connect(root)).toMatchObject({
       endpoint: 'https://127.0.0.1:2379',
-      err: expect.stringContaining('kubeadm, without its definition'),
+      err: expect.stringContaining('kubeadm, without its manifest or unit file'),
     });
     nodeLayouts.debian(root, ports);
     expect((await connect(root)).err).toContain('found debian, kubeadm');

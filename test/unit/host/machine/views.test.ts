@@ -86,7 +86,7 @@ describe('a member that runs', () => {
     edit(root, MANIFEST, /spec:/g, 'spec: [');
     expect(await connect(root)).toMatchObject({
       endpoint: 'https://127.0.0.1:12379',
-      err: expect.stringMatching(/Warning: etcd runs, but its definition cannot be read: .*invalid YAML/),
+      err: expect.stringMatching(/Warning: etcd runs, but its manifest or unit file cannot be read: .*invalid YAML/),
     });
   });
 

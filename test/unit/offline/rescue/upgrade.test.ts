@@ -120,7 +120,7 @@ describe('--upgrade-to', () => {
       "next: 3.5 to 3.6 (use 3.6.18 or later)
         WARN  3.7.3 has a known data fault: a power loss after a defragmentation can bring back the old file, without later writes
               use 3.7.5 or later
-        ?     DIR: not checked without its definition: removed settings
+        ?     DIR: not checked without its manifest or unit file: removed settings
               add --definition=FILE with the member's manifest, unit or configuration file
         skip  not checked: the patch releases and the health of the running members
               while they run: etcdctl doctor --upgrade-to=3.7.3
@@ -134,7 +134,7 @@ describe('--upgrade-to', () => {
     const table = await runOffline('etcdutl', ['inspect', path, '--upgrade-to=3.6', definition, '-w', 'table']);
     expect(table.out).toMatch(/warn .* etcd 3\.6 ignores enable-v2/);
     expect(table.code).toBe(0);
-    expect(table.out).toContain('Once all members run 3.6, the way back is `downgrade`, or a snapshot');
+    expect(table.out).toContain('Once all members run 3.6, you can return only with `downgrade`, or a snapshot');
   });
 
   it('inspect --upgrade-to reports that it has checked the flags in the --definition file', async () => {

@@ -189,7 +189,7 @@ it("doctor also examines this client's own certificate files", async () => {
       fix: 'kubeadm certs renew etcd-healthcheck-client',
     },
     {
-      text: 'the authority in pki/ca.crt expires in 19 days',
+      text: 'the CA in pki/ca.crt expires in 19 days',
       fix: 'create a new certificate authority, and reissue all certificates with it',
     },
   ]);

@@ -150,7 +150,7 @@ describe('runDoctor', () => {
     expect(await doctor(cluster, { checks: ['members'] })).toEqual([
       'not ok',
       'fail certificate-refused m3: does not answer at c3: expired',
-      'give --cacert=FILE, --cert=FILE and --key=FILE from the authority of that member, or renew the certificate that the error names',
+      'give --cacert=FILE, --cert=FILE and --key=FILE from the CA of that member, or renew the certificate that the error names',
       'id 3',
     ]);
   });

@@ -35,12 +35,12 @@ export const clusterWordings = {
     ),
   'caller-certificate-authority': ({ who }) =>
     certificate(
-      `it rejects ${who}, whose certificate comes from an authority that it does not trust`,
-      'give that client or peer a certificate from the authority in --trusted-ca-file or --peer-trusted-ca-file',
+      `it rejects ${who}, whose certificate comes from a CA that it does not trust`,
+      'give that client or peer a certificate from the CA in --trusted-ca-file or --peer-trusted-ca-file',
     ),
   'caller-refuses-certificate': ({ who }) =>
     certificate(
-      `the TLS handshake is broken off by ${who}, probably because this member's certificate is refused. That certificate may have expired, lack the name or address that is called, or come from an authority that the caller does not trust`,
+      `the TLS handshake is broken off by ${who}, probably because this member's certificate is refused. That certificate may have expired, lack the name or address that is called, or come from a CA that the caller does not trust`,
       "read the caller's own error, which names the reason",
     ),
   'caller-without-certificate': ({ who }) =>
@@ -62,8 +62,8 @@ export const clusterWordings = {
     ),
   'peer-certificate-authority': ({ who }) =>
     certificate(
-      `it does not trust the authority behind the peer certificate of ${who}`,
-      'give all members peer certificates from one authority, and the same --peer-trusted-ca-file',
+      `it does not trust the CA behind the peer certificate of ${who}`,
+      'give all members peer certificates from one CA, and the same --peer-trusted-ca-file',
     ),
   'peer-refuses-certificate': ({ who }) =>
     certificate(

@@ -35,7 +35,7 @@ export const memberWordings = {
   }),
   'variable-and-flag': (words) => ({
     says: `${words.setting} is set both as a variable and as a flag`,
-    fix: "remove one of the two from etcd's definition",
+    fix: "remove one of the two from etcd's manifest or unit file",
   }),
   'name-in-listen-url': () => ({
     says: 'a URL at which it should listen has a host name or no host',

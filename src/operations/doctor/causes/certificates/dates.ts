@@ -37,8 +37,8 @@ function describe(origin: Origin, renew: Renew): { readonly title: string; reado
   if (origin.from === 'node' && origin.role)
     return { title: fileTitle(origin.role), fix: onHost(renew(certificate, origin.role.part)) };
   if (origin.from === 'node' && origin.isIntermediate)
-    return { title: `the intermediate authority in ${path}`, fix: NEW_INTERMEDIATE_FIX };
-  return { title: `the authority in ${path}`, fix: NEW_AUTHORITY_FIX };
+    return { title: `the intermediate CA in ${path}`, fix: NEW_INTERMEDIATE_FIX };
+  return { title: `the CA in ${path}`, fix: NEW_AUTHORITY_FIX };
 }
 
 /** Certificates that were issued together expire together. They then share one fix that renews all of them. */
@@ -64,7 +64,7 @@ const expiredText = (title: string, daysLeft: number): string => `${title} has e
 const isStillHarmless = (origin: Origin): boolean => origin.from === 'kubelet' && !origin.hasStopped;
 
 export const certificateExpired = failure('certificate-expired', {
-  summary: 'A certificate or an authority has expired.',
+  summary: 'A certificate or a CA has expired.',
   explains: ['certificate-refused', 'member-not-serving'],
   certificates: when(lifetimes, 'expired', async (found, facts) => {
     if (isStillHarmless(found)) return undefined;
@@ -77,7 +77,7 @@ export const certificateExpired = failure('certificate-expired', {
 
 export const certificateExpiring = warning('certificate-expiring', {
   summary:
-    "A certificate or an authority has less than 30 days and 15% of its lifetime left. Less than 7 days and 5% is a failure. The kubelet's certificate gets this warning until the kubelet stops.",
+    "A certificate or a CA has less than 30 days and 15% of its lifetime left. Less than 7 days and 5% is a failure. The kubelet's certificate gets this warning until the kubelet stops.",
   certificates: [
     when(lifetimes, 'expiring', async (found, facts) => {
       const { title, fix } = await describeDue(found, facts);

@@ -67,7 +67,7 @@ export const certificateKeyMismatch = failure('certificate-key-mismatch', {
 });
 
 export const certificateNotInUse = failure('certificate-not-in-use', {
-  summary: 'The running member uses another certificate or authority than its files now have.',
+  summary: 'The running member uses another certificate or CA than its files now have.',
   explains: ['certificate-expired', 'certificate-refused'],
   certificates: [
     when(certificateFiles, 'not-in-use', ({ role, inUse, node }, { now }) => ({
@@ -77,7 +77,7 @@ export const certificateNotInUse = failure('certificate-not-in-use', {
     })),
     when(certificateFiles, 'authority-not-loaded', ({ path, startedAt, isRefusing, node }) => ({
       level: isRefusing ? 'fail' : 'warn',
-      text: `the authority's file ${path} was changed after etcd started at ${timeText(startedAt)}. etcd reads that file only when it starts, so it ${isRefusing ? 'refuses' : 'may refuse'} the certificates of the new authority`,
+      text: `the CA's file ${path} was changed after etcd started at ${timeText(startedAt)}. etcd reads that file only when it starts, so it ${isRefusing ? 'refuses' : 'may refuse'} the certificates of the new CA`,
       fix: phrase`${node.advice.restart}. If other members need a restart too, restart one at a time`,
     })),
     when(certificateFiles, 'refused-by-member', ({ role, caFile, node }) => {
@@ -85,7 +85,7 @@ export const certificateNotInUse = failure('certificate-not-in-use', {
         isSet(currentSettings(node), flag),
       );
       return {
-        text: `the running member refuses ${fileTitle(role)}, although the authority in ${caFile} has signed it; etcd reads that file only when it starts`,
+        text: `the running member refuses ${fileTitle(role)}, although the CA in ${caFile} has signed it; etcd reads that file only when it starts`,
         fix: phrase`${node.advice.restart}${limits.map((flag) => `; if that does not help, check --${flag}`).join('')}`,
         values: { path: caFile },
       };

@@ -56,7 +56,7 @@ export const certificateWrongHost = failure('certificate-wrong-host', {
 });
 
 export const certificateWrongUse = failure('certificate-wrong-use', {
-  summary: 'A certificate or its authority lacks an extended key usage that the other side demands.',
+  summary: 'A certificate or its CA lacks an extended key usage that the other side demands.',
   explains,
   certificates: [
     withRenewal(certificateFiles, 'lacks-use', (fault, renew) => {
@@ -66,7 +66,7 @@ export const certificateWrongUse = failure('certificate-wrong-use', {
     }),
     when(certificateFiles, 'issuer-lacks-use', (fault) => {
       const fix = fault.isRoot ? NEW_AUTHORITY_FIX : NEW_INTERMEDIATE_FIX;
-      return refused(fault, `is signed by an authority that lacks the extended key usage ${fault.use}`, fix);
+      return refused(fault, `is signed by a CA that lacks the extended key usage ${fault.use}`, fix);
     }),
     withRenewal(servedCertificates, 'lacks-server-auth', (shown, renew) => ({
       text: `${servedTitle(shown)} lacks the extended key usage serverAuth, so no new connection to ${shown.url} succeeds`,
@@ -81,15 +81,15 @@ export const certificateWrongUse = failure('certificate-wrong-use', {
 });
 
 export const certificateUntrusted = failure('certificate-untrusted', {
-  summary: 'A certificate is not signed by an authority that the other side trusts, or its common name is not allowed.',
+  summary: 'A certificate is not signed by a CA that the other side trusts, or its common name is not allowed.',
   explains,
   certificates: [
     withRenewal(certificateFiles, 'untrusted', (fault, renew) => {
       const { role, leaf, caFile, authorities } = fault;
-      const fix = phrase`if ${caFile} is the cluster's authority: ${renew(leaf, role.part)}`;
+      const fix = phrase`if ${caFile} is the cluster's CA: ${renew(leaf, role.part)}`;
       return refused(
         fault,
-        `is not signed by the authority in ${caFile} (its issuer is ${issuerText(leaf, authorities)})`,
+        `is not signed by the CA in ${caFile} (its issuer is ${issuerText(leaf, authorities)})`,
         fix,
       );
     }),
@@ -105,21 +105,21 @@ export const certificateUntrusted = failure('certificate-untrusted', {
       values: { path: role.cert, url },
     })),
     withRenewal(servedCertificates, 'refused-here', (shown, renew) => ({
-      text: `${servedTitle(shown)} is not signed by an authority that this client trusts; its issuer is ${issuerText(shown.certificate, shown.authorities)}`,
-      fix: onHost(phrase`with the cluster's authority: ${renew(shown.certificate, 'etcd-server')}`, 'on its host, '),
+      text: `${servedTitle(shown)} is not signed by a CA that this client trusts; its issuer is ${issuerText(shown.certificate, shown.authorities)}`,
+      fix: onHost(phrase`with the cluster's CA: ${renew(shown.certificate, 'etcd-server')}`, 'on its host, '),
     })),
     withRenewal(servedCertificates, 'foreign', ({ certificate, caFile, authorities, isCertain }, renew) => ({
       level: isCertain ? 'fail' : 'warn',
-      text: `its peer certificate is not signed by the authority in ${caFile}, so the member on this node will refuse its next connection; its issuer is ${issuerText(certificate, authorities)}`,
-      fix: phrase`if ${caFile} is the cluster's authority, copy it to that member's host, and there do this: ${renew(certificate, 'etcd-peer')}`,
+      text: `its peer certificate is not signed by the CA in ${caFile}, so the member on this node will refuse its next connection; its issuer is ${issuerText(certificate, authorities)}`,
+      fix: phrase`if ${caFile} is the cluster's CA, copy it to that member's host, and there do this: ${renew(certificate, 'etcd-peer')}`,
     })),
     // The members may trust several authorities, so this is only a warning while the member works.
     withRenewal(servedCertificates, 'odd-authority', (shown, renew) => {
       const names = [...new Set(shown.others.map(({ subject }) => memberName(subject)))].join(', ');
       return {
         level: isSilent(shown) ? 'fail' : 'warn',
-        text: `its peer certificate is signed by a different authority than the certificates of ${names}, so new connections between them fail unless each member trusts both authorities; its issuer is ${issuerText(shown.certificate, shown.authorities)}`,
-        fix: onHost(phrase`with the cluster's authority: ${renew(shown.certificate, 'etcd-peer')}`, 'on its host, '),
+        text: `its peer certificate is signed by a different CA than the certificates of ${names}, so new connections between them fail unless each member trusts both CAs; its issuer is ${issuerText(shown.certificate, shown.authorities)}`,
+        fix: onHost(phrase`with the cluster's CA: ${renew(shown.certificate, 'etcd-peer')}`, 'on its host, '),
       };
     }),
   ],
@@ -130,6 +130,6 @@ export const certificateRefused = failure('certificate-refused', {
   explains: ['no-answer'],
   members: when(voterConditions, 'certificate-refused', ({ endpoint, error }) => ({
     text: `does not answer at ${endpoint}: ${error.summary()}`,
-    fix: phrase`give ${askedFlags('--cacert=FILE')}, --cert=FILE and --key=FILE from the authority of that member, or renew the certificate that the error names`,
+    fix: phrase`give ${askedFlags('--cacert=FILE')}, --cert=FILE and --key=FILE from the CA of that member, or renew the certificate that the error names`,
   })),
 });

@@ -28,7 +28,7 @@ const EFFECTS: Readonly<Record<Verifier, string>> = {
 export const fileTitle = ({ name, cert }: Role): string => `${ROLES[name]} ${cert}`;
 
 export const unloadedTitle = ({ role, path }: Unloaded): string =>
-  role === undefined ? 'the authority' : `${path === role.cert ? '' : 'the key of '}${ROLES[role.name]}`;
+  role === undefined ? 'the CA' : `${path === role.cert ? '' : 'the key of '}${ROLES[role.name]}`;
 
 export function servedTitle({ use, url, isAdvertised }: Shown): string {
   if (use === 'peer') return ROLES.peer;
@@ -51,5 +51,5 @@ export const nameText = (name: string | undefined): string => JSON.stringify((na
  */
 export function issuerText({ issuer }: X509Certificate, authorities: readonly X509Certificate[]): string {
   const isNamesake = authorities.some(({ subject }) => subject === issuer);
-  return `${isNamesake ? 'another authority with the same name, ' : ''}${nameText(issuer)}`;
+  return `${isNamesake ? 'another CA with the same name, ' : ''}${nameText(issuer)}`;
 }
