@@ -26,25 +26,38 @@ export function passageOf(bytes: Uint8Array, isSecret: boolean, field?: string):
   return { field, lines, isBytes: text === undefined, isHidden: isSecret || text === undefined || text.includes('\0') };
 }
 
-/** Returns a passage for each scalar, empty list and empty map of an object. The `data` of a Secret is decoded. */
+/** The field of an object in which Kubernetes stores its values in base64. */
+function base64Field({ apiVersion, kind }: JsonObject): string | undefined {
+  if (apiVersion !== 'v1') return undefined;
+  if (kind === 'Secret') return 'data';
+  return kind === 'ConfigMap' ? 'binaryData' : undefined;
+}
+
+/**
+ * Returns a passage for each scalar, empty list and empty map of an object. The `data` of a Secret and the `binaryData` of
+ * a ConfigMap are decoded, also if they are inside another object, such as a List.
+ */
 export function fieldsOf(object: JsonObject): Passage[] {
   const passages: Passage[] = [];
-  const isHidden = object['kind'] === 'Secret';
-  const hasBase64 = isHidden && object['apiVersion'] === 'v1';
-  function add(field: string, value: JsonValue): void {
+  function addMap(path: string, map: JsonObject, isInSecret: boolean, isBase64: boolean): void {
+    // A reference to a Secret has its kind too, but no data.
+    const isHidden = isInSecret || (map['kind'] === 'Secret' && (path === '' || 'data' in map || 'stringData' in map));
+    const encoded = base64Field(map);
+    for (const [name, item] of Object.entries(map)) add(path + name, item, isHidden, isBase64 || name === encoded);
+  }
+  function add(field: string, value: JsonValue, isHidden: boolean, isBase64: boolean): void {
     if (Array.isArray(value)) {
-      if (value.length === 0) add(field, '[]');
-      value.forEach((item, index) => add(`${field}[${index}]`, item));
+      if (value.length === 0) passages.push({ field, lines: ['[]'], isHidden });
+      value.forEach((item, index) => add(`${field}[${index}]`, item, isHidden, false));
     } else if (isObject(value)) {
-      const entries = Object.entries(value);
-      if (entries.length === 0) add(field, '{}');
-      for (const [name, item] of entries) add(`${field}.${name}`, item);
-    } else if (hasBase64 && field.startsWith('data.')) {
-      passages.push(passageOf(Buffer.from(String(value), 'base64'), true, field));
+      if (Object.keys(value).length === 0) passages.push({ field, lines: ['{}'], isHidden });
+      addMap(`${field}.`, value, isHidden, isBase64);
+    } else if (isBase64 && typeof value === 'string') {
+      passages.push(passageOf(Buffer.from(value, 'base64'), isHidden, field));
     } else {
       passages.push({ field, lines: linesOf(String(value)), isHidden });
     }
   }
-  for (const [name, value] of Object.entries(object)) add(name, value);
+  addMap('', object, false, false);
   return passages;
 }

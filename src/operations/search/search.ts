@@ -1,4 +1,4 @@
-import { assert, type KeyRange } from '../../base/index.ts';
+import { assert, type KeyRange, utf8Decode } from '../../base/index.ts';
 import {
   type Decoder,
   decoderForAny,
@@ -22,6 +22,8 @@ export interface SearchOptions {
   readonly encryption: EncryptionConfig | undefined;
   /** Is called for a value that could not be searched. Its key is never selected. */
   readonly onUndecrypted: (key: Uint8Array, reason: string | undefined) => void;
+  /** The search counts here the keys that it has read, and the objects of which it could not decode every field. */
+  readonly tally: { keys: number; partlyDecoded: number };
 }
 
 /** A matching line, as far as it may be shown. */
@@ -48,6 +50,7 @@ export async function* searchKeys(source: ScanSource, options: SearchOptions): A
   for await (const page of source.scan(range)) {
     const selected: SelectedKey[] = [];
     for (const scanned of page) {
+      options.tally.keys++;
       const value = scanned.value ?? scanned.peek?.().value;
       assert(value !== undefined, 'a scan has the values');
       const passages =
@@ -75,17 +78,21 @@ function objectPassages(
   const fields = decoded.type === 'kubernetes' ? fieldsOf(decoded.value) : [];
   if (decoded.type === 'kubernetes' && decoded.notice === undefined) return fields;
   // The decoder does not know the format, the kind or some fields. The bytes still have their text.
+  options.tally.partlyDecoded++;
   const plain = decryptValue(key, value, options.encryption ?? { keys: [] }).value ?? value;
   return [...fields, passageOf(plain, encryptedBy(value) !== undefined)];
 }
 
 /** If no lines are asked for, the search ends at the first match. */
-function matchesIn(passages: readonly Passage[], { pattern, selects }: SearchOptions): Match[] {
+function matchesIn(passages: readonly Passage[], { pattern, selects, isRaw }: SearchOptions): Match[] {
   const matches: Match[] = [];
+  // A value with an invalid byte may still have text, in which `.` and `-i` work on characters.
+  const matchesBytes = (bytes: string): boolean =>
+    pattern.bytes.test(bytes) || (!isRaw && pattern.text.test(utf8Decode(Buffer.from(bytes, 'latin1'))));
   for (const { field, lines, isBytes, isHidden } of passages) {
     const label = field === undefined ? '' : `${field}: `;
     for (const line of lines) {
-      if (!(isBytes ? pattern.bytes : pattern.text).test(label + line)) continue;
+      if (!(isBytes ? matchesBytes(label + line) : pattern.text.test(label + line))) continue;
       if (selects !== 'lines') return [{}];
       matches.push(isHidden ? { field } : { field, text: excerpt(label, line, pattern) });
       if (isHidden) break;

@@ -1,4 +1,5 @@
 import { etcdctl, explained, hint, prefixRange, TextError, warning } from '../../../base/index.ts';
+import { counted } from '../../../base/text/plural.ts';
 import {
   compilePattern,
   type Pattern,
@@ -74,8 +75,10 @@ async function run(context: Context, options: Options & Origin): Promise<number>
   const range = prefixRange(prefix);
   const encryption = await readEncryptionConfig(options.encryptionConfig);
   const undecrypted = new UndecryptedValues();
+  const tally = { keys: 0, partlyDecoded: 0 };
+  const search = { ...options, range, encryption, tally, onUndecrypted: undecrypted.add };
   const count = await withKeySource(context, { ...options, range }, (source) =>
-    printKeys(context, options, searchKeys(source, { ...options, range, encryption, onUndecrypted: undecrypted.add })),
+    printKeys(context, options, searchKeys(source, search)),
   );
   if (undecrypted.count > 0) {
     const text = `the search is incomplete: ${undecrypted.text}`;
@@ -83,6 +86,13 @@ async function run(context: Context, options: Options & Origin): Promise<number>
     if (count === 0 || selects !== 'lines') throw commandError(text, undecrypted.details);
     context.report(explained(warning`${text}`, undecrypted.details));
   }
+  if (tally.partlyDecoded > 0 && (count === 0 || selects !== 'lines')) {
+    const objects = counted(tally.partlyDecoded, 'object');
+    context.report(warning`the unknown fields of ${objects} were searched as bytes, without their names`);
+  }
+  // The prefix is not repeated, because it is the pattern if the user has swapped the two, and may then be a password.
+  if (tally.keys === 0 && prefix.length > 0)
+    context.report(warning`no key begins with the prefix. The pattern comes first, and the prefix after it`);
   if (count === 0 && path === undefined) hintAtWildcard(context, prefix);
   return count > 0 ? ExitCode.Success : ExitCode.ConditionFalse;
 }

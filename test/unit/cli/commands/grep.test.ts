@@ -72,7 +72,26 @@ it('an object is searched as lines of fields, and other JSON as it is stored', a
 it('a field that the decoder does not know is searched as bytes', async () => {
   const { grep } = await start({ '/a': 'k8s\0\x0a\x09\x0a\x02v9\x12\x03New\x12\x05\x12\x03db1' });
   expect((await grep('db1')).out).toBe('/a\n');
-  expect((await grep('^kind: New')).out).toBe('/a: kind: New\n');
+  expect(await grep('^kind: New')).toMatchObject({ out: '/a: kind: New\n', err: '' });
+  expect(await grep('^spec')).toMatchObject({ code: 8, err: expect.stringContaining('unknown fields of 1 object') });
+});
+
+it('a prefix without keys is reported, and is not repeated', async () => {
+  const { grep } = await start({ '/app/password': 'hunter2' });
+  const { code, err } = await grep('--prefix', '/app/', 'hunter2');
+  expect([code, err]).toEqual([8, expect.stringContaining('no key begins with the prefix')]);
+  expect(err).not.toContain('hunter2');
+});
+
+it("a ConfigMap's binaryData and a Secret in a List are decoded, and a reference to a Secret is shown", async () => {
+  const { grep } = await start({
+    '/a': object('ConfigMap', { binaryData: { file: btoa('hunter2') } }),
+    '/b': object('List', { items: [JSON.parse(object('Secret', { data: { p: btoa('hunter2') } }))] }),
+    '/c': object('Event', { involvedObject: { apiVersion: 'v1', kind: 'Secret', name: 'hunter2' } }),
+  });
+  expect((await grep('hunter2')).out).toBe(
+    '/a: binaryData.file: hunter2\n/b: items[0].data.p\n/c: involvedObject.name: hunter2\n',
+  );
 });
 
 it.each(['simple', 'json', 'yaml', 'table'])("no output with -w %s has a Secret's data", async (format) => {
@@ -96,6 +115,7 @@ it('a binary value is searched as bytes, and shows only its key', async () => {
     '/c': 'x\ny',
   });
   expect((await grep('Köln')).out).toBe('/a\n/b\n');
+  expect((await grep('-i', 'KÖL.$')).out).toBe('/a\n');
   expect((await grep('^\\xffK')).out).toBe('/a\n');
   expect((await grep('--raw', '^x.y$')).out).toBe('/c\n');
   expect((await grep('--raw', '^y')).code).toBe(8);
