@@ -65,6 +65,8 @@ export const checkedTxn =
         if (checks.length + unrun.length > 0) await txn({ success: checks, failure: unrun }, bounds);
         return branch;
       } catch (error) {
+        // kine has no members that could differ.
+        if (failedWith(error, 'unsupported-txn')) return branch;
         if (!failedWith(error, 'compacted', 'future-revision')) throw error;
         // All members see nested reads, so they all fail this branch if it runs.
         return [...branch, { request_txn: { success: checks } }];

@@ -45,6 +45,8 @@ const TEXTS = {
   /** A put that keeps the value or the lease needs an existing key, and must not bring a new value or lease. */
   'invalid-put': /etcdserver: (key not found|value is provided|lease is provided)$/,
   'too-many-operations': /too many operations in txn request/,
+  /** kine accepts only the forms of transactions that Kubernetes sends. */
+  'unsupported-txn': /unsupported operations in txn request/,
   'request-too-large': /etcdserver: request is too large/,
   'send-limit': /trying to send message larger than max/,
   /** gRPC's receive limit, on the client or on the server. */

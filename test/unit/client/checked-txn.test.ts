@@ -103,3 +103,11 @@ it('with a login, locks and elections send each transaction without a trial', as
   expect(sent.length).toBeGreaterThanOrEqual(4);
   expect(sent.filter(({ compare = [] }) => compare.length === 0)).toEqual([]);
 });
+
+it('a transaction is sent unchanged if kine does not support the trial', async () => {
+  const error = new ClientError('rpc', 'etcdserver: unsupported operations in txn request');
+  const { sent, txn } = server({ error, hasIdentity: true });
+  const request = { success: [get(0n), { request_delete_range: { key } }], failure: [] };
+  await txn(request);
+  expect(sent.slice(1)).toEqual([request]);
+});
