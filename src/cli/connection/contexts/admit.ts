@@ -83,9 +83,9 @@ function wayInto({ name, connection, isProtected }: StoredContext, { env }: Io, 
   const named = `--context=${shellWord(name)}`;
   const hasExportedLogin = secretFlags.some((flag) => env[variableName(flag)]);
   if (!hasExportedLogin || secretFlags.some((flag) => connection[flag])) return `add ${named} to use that context`;
-  // Only `--context` brings the context's protection.
+  // Only `--context` brings the context's protection, and overrides the variables of another target.
   const [user] = env['ETCDCTL_USER']?.split(':') ?? [];
-  if (isProtected || given.has('context'))
+  if (isProtected || given.has('context') || targetFlags.some((flag) => env[variableName(flag)]))
     return `add ${named}${user ? ` --user=${shellWord(user)}` : ''} to use that context`;
   const flags = accessFlags.flatMap((flag) => {
     const isOpen = connection[flag] !== undefined && !given.has(flag) && !env[variableName(flag)];

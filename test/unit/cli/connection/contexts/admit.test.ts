@@ -218,6 +218,11 @@ describe('the hint for an exported login', () => {
     },
   );
 
+  it('the hint overrides the variable of another endpoint', async () => {
+    const variables = 'ETCDCTL_CONTEXT=dev ETCDCTL_ENDPOINTS=127.0.0.9:1 ETCDCTL_USER=a:secret';
+    expect((await followHint({}, variables)).flags).toBe('--context=dev --user=a');
+  });
+
   it("the hint does not lead around a context's protection", async () => {
     expect((await followHint({ protected: true }, 'ETCDCTL_USER=a:secret')).flags).toBe('--context=dev --user=a');
   });
