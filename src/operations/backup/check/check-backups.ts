@@ -97,7 +97,9 @@ export function choiceOf(check: BackupCheck): { chosen: CheckedBackup | undefine
   const doubts = doubtsAboutNewest(check);
   if (newest?.state !== 'sound' || !newest.hasCorruptAlarm) return { chosen: newest, doubts };
   // The member that has sent this snapshot may be the member whose data is wrong.
-  const other = backups.slice(backups.indexOf(newest)).find((each) => each.state === 'sound' && !each.hasCorruptAlarm);
+  const other = backups
+    .slice(backups.indexOf(newest))
+    .find((each) => each.state === 'sound' && !each.hasCorruptAlarm && each.detail !== STRAY_DETAIL);
   if (other === undefined) return { chosen: newest, doubts };
   if ((other.revision ?? 0n) >= newest.revision) return { chosen: other, doubts };
   const doubt = `${nameOf(newest)} has a CORRUPT alarm, so its data may be wrong, and ${nameOf(other)} lacks its last writes`;

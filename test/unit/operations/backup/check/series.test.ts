@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { choiceOf } from '../../../../../src/operations/backup/check/check-backups.ts';
+import { STRAY_DETAIL } from '../../../../../src/operations/backup/check/strays.ts';
 import type { CheckedBackup } from '../../../../../src/operations/backup/check/results.ts';
 import { judgeSeries, type SeriesOptions } from '../../../../../src/operations/backup/check/series.ts';
 import { ago, at, backup, HOUR, nameTime, NOW_MS, options } from './evidence.ts';
@@ -157,5 +158,12 @@ describe('the choice of the newest sound backup', () => {
     ],
   ])('the doubts if %s', (_, more, doubts) => {
     expect(choiceOf({ ...sound, ...more }).doubts).toEqual(doubts);
+  });
+
+  it("another cluster's backup does not replace a backup with a CORRUPT alarm", () => {
+    const alarmed = { ...newest, revision: 5n, hasCorruptAlarm: true };
+    const other = { ...backup('0.db', 9), revision: 9n };
+    const chosen = (older: object) => choiceOf({ ...sound, backups: [alarmed, older], newest: alarmed }).chosen;
+    expect([chosen(other), chosen({ ...other, detail: STRAY_DETAIL })]).toEqual([other, alarmed]);
   });
 });
