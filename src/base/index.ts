@@ -40,13 +40,11 @@ export { atTurnEnd, oneAtATime, soon } from './soon.ts';
 export { maxInt64, maxUint64, parseBool, parseInt64, parseUint64 } from './go/number.ts';
 export { quote, quoteRune } from './go/quote.ts';
 export { atLeast, checkLimit, type InputLimit, InputLimitError, inputLimits } from './input/limits.ts';
-export { peek } from './input/peek.ts';
 export { limited, readLimited, readLimitedFile } from './input/read-limited.ts';
 export { type LogEvent, logOf, type LogSink, type LogValue } from './log-event.ts';
 export { closing, fileError, isPresent, systemPath } from './files/system-files.ts';
 export { escapeControls, printable, unprintable } from './text/printable.ts';
 export {
-  asUtf8,
   decodeSavedText,
   isWideText,
   textDecoderFor,

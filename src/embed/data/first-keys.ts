@@ -7,12 +7,12 @@ import {
   inputLimits,
   limited,
   messageOf,
-  peek,
   quote,
   rawTextBytes,
   statIfPermitted,
   utf8Encode,
 } from '../../base/index.ts';
+import { peek } from '../../base/input/peek.ts';
 import { memorySpool, type Spool } from '../../base/files/spool.ts';
 import { type Packing, SpooledList } from '../../base/files/spooled-list.ts';
 import { List } from '../../base/collections/list.ts';

@@ -1,6 +1,6 @@
 /** Turns bytes into lines of plain text. It never fails, because a log may be cut or mixed with other bytes anywhere. */
 import { StringDecoder } from 'node:string_decoder';
-import { asUtf8 } from '../../base/index.ts';
+import { asUtf8 } from '../../base/text/saved-stream.ts';
 
 /** The rest of a longer line is dropped. etcd writes the message and the error at the beginning of a line. */
 export const MAX_LINE_LENGTH = 64 * 1024;

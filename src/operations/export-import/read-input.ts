@@ -1,5 +1,7 @@
 /** Reads the input of `import`: an export, a dump of `get`, or a mapping of keys to values. */
-import { asUtf8, atLeast, inputLimits, limited, peek, TextError } from '../../base/index.ts';
+import { atLeast, inputLimits, limited, TextError } from '../../base/index.ts';
+import { peek } from '../../base/input/peek.ts';
+import { asUtf8 } from '../../base/text/saved-stream.ts';
 import { type Entry, invalidInput } from './format.ts';
 import { HEAD_BYTES, kindOf } from './input-kind.ts';
 import { type MappingOptions, readMapping } from './mapping/read-mapping.ts';

@@ -1,6 +1,7 @@
 import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
-import { peek, readLimited } from '../../../src/base/index.ts';
+import { readLimited } from '../../../src/base/index.ts';
+import { peek } from '../../../src/base/input/peek.ts';
 import { LineSplitter } from '../../../src/base/input/line-splitter.ts';
 import { Spool } from '../../../src/base/files/spool.ts';
 import { TemporarySpace } from '../../../src/base/files/temporary-space.ts';

@@ -1,5 +1,6 @@
 import { trimSpace } from '../../../base/go/space.ts';
-import { asUtf8, atLeast, inputLimits, limited } from '../../../base/index.ts';
+import { atLeast, inputLimits, limited } from '../../../base/index.ts';
+import { asUtf8 } from '../../../base/text/saved-stream.ts';
 import type { Compare, Init, RequestOp, TxnRequest, TxnResponse } from '../../../protocol/wire/index.ts';
 import { defineCommand } from '../../program/command.ts';
 import type { Context } from '../../program/context.ts';

@@ -1,4 +1,5 @@
-import { asUtf8, inputLimits, sleep, systemClock, warning } from '../../../base/index.ts';
+import { inputLimits, sleep, systemClock, warning } from '../../../base/index.ts';
+import { asUtf8 } from '../../../base/text/saved-stream.ts';
 import type { WatchApi } from '../../../client/index.ts';
 import { firstRelease } from '../../../protocol/wire/releases.ts';
 import type { Context } from '../../program/context.ts';

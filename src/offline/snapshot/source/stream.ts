@@ -1,5 +1,6 @@
 import { decodeMeta } from '../../../storage/bbolt/index.ts';
-import { advice, attempt, etcdctl, type InputLimit, limited, peek } from '../../../base/index.ts';
+import { advice, attempt, etcdctl, type InputLimit, limited } from '../../../base/index.ts';
+import { peek } from '../../../base/input/peek.ts';
 import { SnapshotError } from '../errors.ts';
 import { formatOf } from './packed/formats.ts';
 import { refusalOfStream } from './packed/refusal.ts';

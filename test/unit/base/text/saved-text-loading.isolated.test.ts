@@ -2,7 +2,8 @@ import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { expect, it, vi } from 'vitest';
 import { loadEncodings } from '../../../../src/base/text/encodings.ts';
-import { asUtf8, decodeSavedText } from '../../../../src/base/index.ts';
+import { decodeSavedText } from '../../../../src/base/index.ts';
+import { asUtf8 } from '../../../../src/base/text/saved-stream.ts';
 
 vi.mock('../../../../src/base/text/encodings.ts', { spy: true });
 

@@ -1,7 +1,8 @@
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { expect, it } from 'vitest';
-import { asUtf8, decodeSavedText } from '../../../../src/base/index.ts';
+import { decodeSavedText } from '../../../../src/base/index.ts';
+import { asUtf8 } from '../../../../src/base/text/saved-stream.ts';
 
 const TEXT = 'größe 😀\r\n';
 const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le');

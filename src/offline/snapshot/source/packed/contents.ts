@@ -7,9 +7,9 @@ import {
   InputLimitError,
   inputLimits,
   onRelease,
-  peek,
   workError,
 } from '../../../../base/index.ts';
+import { peek } from '../../../../base/input/peek.ts';
 import type { TemporarySpace } from '../../../../base/files/temporary-space.ts';
 import { SnapshotError } from '../../errors.ts';
 import { untilAborted } from '../../until-aborted.ts';
