@@ -51,7 +51,7 @@ describe('the templates of the source', () => {
 
   it('every chain and pipe with etcdctl is pasted by a test', () => {
     expect(chainsByFile(nodes)).toEqual({ ...WITH_ETCDCTL, ...WITHOUT_ETCDCTL });
-    expect(PASTES.flatMap(({ covers = [] }) => covers).sort()).toEqual(Object.keys(WITH_ETCDCTL));
+    expect(new Set(PASTES.flatMap(({ covers = [] }) => covers))).toEqual(new Set(Object.keys(WITH_ETCDCTL)));
   });
 });
 

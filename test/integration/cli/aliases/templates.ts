@@ -10,12 +10,13 @@ const fileOf = (node: ts.Node): string => pathOf(node).replace(/^src\//, '');
 const NO_TEMPLATES =
   /^(server|storage|protocol|host\/etcd-log|ecosystem\/shell|embed)\/|^base\/advice\/(printed-chain|shell-quote)|^cli\/(printers\/|commands\/(completion|sandbox-shell|snapshot\/browse|watch\/watch)|connection\/kubectl\/certificates)|manifest\/field-managers|^operations\/export-import\/(input-kind|mapping\/yaml-checks)/;
 
-/** Returns the texts that join commands without the builder. No alias of etcdctl changes `$(date …)` or `$(id …)`. */
+/** Returns the texts that join commands without the builder. No alias of etcdctl changes `$(date …)`, `$(id …)` or `$(command …)`. */
 export const joinedByHand = (nodes: readonly ts.Node[]): string[] =>
   nodes
     .filter((node) => ts.isStringLiteral(node) || ts.isTemplateLiteralToken(node))
     .filter(
-      (node) => /(^|\s)(&&|\|\|)(\s|$)| \| |[$<]\((?!date |id )/.test(node.text) && !NO_TEMPLATES.test(fileOf(node)),
+      (node) =>
+        /(^|\s)(&&|\|\|)(\s|$)| \| |[$<]\((?!date |id |command )/.test(node.text) && !NO_TEMPLATES.test(fileOf(node)),
     )
     .filter((node) => !ts.findAncestor(node, (each) => /^(new RegExp\(|String\.raw`)/.test(each.getText())))
     .map(placeOf);

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Cluster, startCluster } from '../../../../src/embed/index.ts';
-import { PATIENT_ENV, run, type RunOptions } from '../../../support/processes/run.ts';
+import { asShellJob, PATIENT_ENV, run, type RunOptions } from '../../../support/processes/run.ts';
 import { builtFile, subject } from '../../../support/processes/subject.ts';
 import { temporaryFolder } from '../../../support/temporary-folder.ts';
 
@@ -92,7 +92,7 @@ describe.each([
       { send: 'rest\n' },
       { waitFor: 'left: rest' },
     ];
-    const script = 'unset ETCDCTL_ENDPOINTS; exec bash --norc -ic ". ./session"';
+    const script = `unset ETCDCTL_ENDPOINTS; exec ${asShellJob('. ./session')}`;
     expect(await sh(script, { terminal: true, steps, cwd })).toMatchObject({ code: 0 });
   });
 

@@ -92,9 +92,7 @@ describe('exported keys in place of a snapshot', () => {
 });
 
 it('the help of put says how to write a value that begins with a dash', async () => {
-  expect((await runOffline('etcdctl', ['put', '--help'])).out).toMatch(
-    /begins with a dash.* stdin, or put it\slast, after --/,
-  );
+  expect((await runOffline('etcdctl', ['put', '--help'])).out).toMatch(/begins with a dash\n +etcdctl put \S+ -- -/);
 });
 
 it.each(['ttl', 'lease timetolive'])(
