@@ -20,6 +20,9 @@ import { filterAsync, listSome } from '../lists.ts';
 const saveEach = (): Fix =>
   phrase`save a snapshot of each member with ${inline(etcdctl`snapshot save FILE --only-endpoints=URL`)}`;
 
+const chooseSnapshot = (): Fix =>
+  phrase`${saveEach()}, and remove no member, because no majority is known to have the right data. Choose the right snapshot, and restore it on all members: ${bare(etcdctl`help recovery`)}`;
+
 /** A member that differs is replaced only if a majority of all voters is known to agree. */
 async function differentData(facts: Facts, { groups }: HashDifference, text: string): Promise<Detection> {
   const states = await answeringStates(facts);
@@ -40,9 +43,8 @@ async function differentData(facts: Facts, { groups }: HashDifference, text: str
     facts.members,
     agreeing.map(({ member }) => member),
   );
-  const restore = phrase`restore it on all members: ${bare(etcdctl`help recovery`)}`;
   if (odd === undefined || sound === undefined || !access.hasQuorum || !isMajority) {
-    const fix = phrase`${saveEach()}, and remove no member, because no majority is known to have the right data. Choose the right snapshot, and ${restore}`;
+    const fix = chooseSnapshot();
     const names = listSome(dropping.map(({ member }) => memberName(member)));
     return { text: names ? `${text}. ${names} did not apply a new entry, as after a log was deleted` : text, fix };
   }
@@ -65,14 +67,16 @@ const gapsForLag = async (facts: Facts) => ((await lags(facts)).length > 0 ? rev
 const gapsForHash = async (facts: Facts) => ((await memberHashes(facts)) ? revisionGaps(facts) : []);
 
 /** Revisions show that the data differ, but not whose data is right. */
-const sameLog = (gap: Gap): Detections => ({
+const sameLog = (gap: Gap): Detection => ({
   text: `${whereIs(gap)}, although it has applied the same log: the data of the members differ`,
   fix: phrase`${saveEach()}, and remove no member yet. This command finds the member that differs, but makes each member read all its data: ${bare(etcdctl`doctor --hash`)}`,
 });
 
 async function fromHashes(facts: Facts): Promise<Detections> {
   const difference = (await memberHashes(facts))?.difference;
-  if (difference === undefined) return when(gapsForHash, 'same-log', sameLog)(facts);
+  // Members that have compacted at different revisions have no hashes to compare, so asking again would not help.
+  if (difference === undefined)
+    return when(gapsForHash, 'same-log', (gap) => ({ ...sameLog(gap), fix: chooseSnapshot() }))(facts);
   const { groups } = difference;
   const list = groups.map((group) => `${group.map(({ member }) => memberName(member)).join(', ')}: ${group[0].hash}`);
   const revisions = [...new Set(groups.map(([{ revision }]) => String(revision)))];

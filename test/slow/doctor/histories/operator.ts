@@ -1,4 +1,5 @@
 /** An operator who sees nothing but doctor's screens, and does what their first fix says. */
+import { renameSync } from 'node:fs';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 // Loading these modules must not count against the timeouts of the first run.
@@ -101,13 +102,24 @@ export function hasSteps(screen: Screen): boolean {
   return START.test(steps) || RESTART.test(steps) || commandsOf(steps).some((command) => CHANGE.test(command));
 }
 
+const ELSEWHERE = /\breplace (\w+), which differs [^:]*: on its host, stop etcd and rename the folder "member"/;
+
+/** Goes to the host of a member that differs, and sets its data aside there. Returns the host on which etcd is to start. */
+async function prepareHost(site: Site, screen: Screen): Promise<Machine> {
+  const other = site.machines.find(({ name }) => name === ELSEWHERE.exec(screen.fix)?.[1]);
+  if (other === undefined) return screen.machine;
+  await other.stopAsTold(undefined);
+  renameSync(other.memberDir, `${other.memberDir}.differs-${Date.now()}`);
+  return other;
+}
+
 /** Carries out the steps of a fix. Returns the output of a command that has failed. */
 export async function follow(site: Site, screen: Screen): Promise<string | undefined> {
-  const [{ machine }, steps] = [screen, stepsOf(screen)];
+  const [machine, steps] = [await prepareHost(site, screen), stepsOf(screen)];
   if (STOP.test(steps) || RESTART.test(steps)) await machine.stopAsTold(/\.stopped/.exec(steps)?.[0]);
   let replacement: ReturnType<typeof startTool> | undefined;
   for (const command of commandsOf(steps).filter((each) => CHANGE.test(each))) {
-    machine.present();
+    screen.machine.present();
     if (command.startsWith('mv ')) {
       if (!command.includes('etcd.yaml')) await site.scene.paste(command);
       continue;

@@ -1,3 +1,4 @@
+import { expect } from 'vitest';
 import type { Facts } from '../../../../../src/operations/doctor/evidence/facts.ts';
 import { HashKVResponse } from '../../../../../src/protocol/wire/gen/rpc/maintenance.ts';
 import { memberOf, statusOf, up } from '../facts.ts';
@@ -21,7 +22,10 @@ describeCause('data-differ', {
       hashed([7, 1n], [7, 1n], [8, 1n]),
       { ...fails(undefined, { revision: '500' }), check: 'hash' },
     ],
-    'a lower revision after the same log': [withThird(up(3, oneRevisionBack)), { ...fails('m3'), check: 'hash' }],
+    'a lower revision after the same log': [
+      withThird(up(3, oneRevisionBack)),
+      { ...fails('m3'), check: 'hash', fix: expect.stringContaining('help recovery') },
+    ],
   },
   ignores: {
     'equal hashes of the same revisions': hashed([7, 1n], [7, 1n], [7, 1n]),
