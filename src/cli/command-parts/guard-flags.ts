@@ -4,7 +4,10 @@ import { bool, type FlagValues } from '../flags/index.ts';
 import { valueFlags } from './values/flags.ts';
 
 export const guardFlags = {
-  allowPartialNames: bool(false, 'let /app also match /app2, and accept a doubled slash in the new keys'),
+  allowPartialNames: bool(
+    false,
+    'let a prefix match part of a name (/app matches /app2), and allow // in the new keys',
+  ),
   allowVolumeDeletion: bool(false, 'continue even if Kubernetes could delete the data of a volume'),
   allowTerminating: bool(
     false,

@@ -82,7 +82,7 @@ export function defineTwins<const Specs extends FlagSpecs, Options>(
   return {
     command: defineCommand<FlagSpecs, Options & Origin>({
       ...common,
-      usage: `${usage}`,
+      usage,
       flags: { ...flags, ...timeLimitFlags },
       completions: hasPattern ? [{ words: [] }, 'keys'] : 'keys',
       takesKey: true,

@@ -9,7 +9,7 @@ import type { Arguments } from '../../program/command.ts';
 import { keepFlags, retentionOf } from './keep-flags.ts';
 
 export const flags = {
-  dir: singleString('save a verified, dated file in this folder', {
+  dir: singleString('save a verified, dated file in this folder, which must exist', {
     completes: 'files',
     empty: 'refused',
   }),

@@ -25,9 +25,9 @@ export const filePages: HelpPages = {
       [RARE]: 'skipExisting minFree',
     },
     caveat:
-      'Without a quorum, a snapshot may lack the latest writes. If you give any of the flags above, the command then adds -unconfirmed to the name of the file, and fails.',
+      'Without a quorum, a snapshot may lack the latest writes. If you give any flag of this command, it then adds -unconfirmed to the name of the file, and fails.',
     details: [
-      'The file name - writes the snapshot to stdout.',
+      'To write the snapshot to stdout, give a dash as the file name.',
       'A save without a quorum succeeds in two cases. A command that the original etcdctl accepts replaces its file, as the original does. A save of one member with --only-endpoints succeeds if its file is new.',
       'With --dir, the snapshot comes from a member that is up to date. It is verified, and is named by cluster, time and revision. Only then are older backups removed. Backups from before the cluster was restored or emptied are never removed.',
     ],
@@ -49,8 +49,8 @@ export const filePages: HelpPages = {
     },
     caveat: 'Restore the same file on every host. For all steps on this node, run: etcdctl help recovery',
     details: [
-      'The file name - reads the snapshot from stdin.',
-      "With --as, the names and peer URLs of the members come from the snapshot. If this node's etcd would not read the restored directory, the command asks first. Without a terminal, it fails instead.",
+      'To read the snapshot from stdin, give a dash as the file name.',
+      "With --as, the names and peer URLs of the members come from the snapshot. If this node's etcd is set to use another data directory, the command asks before it restores. Without a terminal, it fails instead.",
     ],
   },
   'snapshot verify': {
@@ -65,7 +65,7 @@ export const filePages: HelpPages = {
     ],
     caveat: 'The exit code is 1 if a file is damaged, or if a folder has no backup that is recent and usable.',
     details: [
-      'The command checks the digest, and every page, key, value and lease. It also reads a compressed file, an archive, the database of a data directory, and stdin for the file name -. It does not read the write-ahead log, which etcdutl inspect checks.',
+      'The command checks the digest, and every page, key, value and lease. It also reads a compressed file, an archive, the database of a data directory, and stdin if the file name is a dash. It does not read the write-ahead log, which etcdutl inspect checks.',
       'With several paths, a folder or --max-age, the command finds all backups there, whatever their names. It checks each path, and each cluster in a path, separately. A copy of an old snapshot is as old as that snapshot.',
       "That check also fails if the newest backup cannot be checked, is too old, or is empty although earlier backups have keys. It fails too if the cluster was restored or emptied before that backup, and has lost most of its keys. -w prometheus prints metrics for node_exporter's textfile collector, even if the check fails.",
     ],
@@ -85,7 +85,7 @@ export const filePages: HelpPages = {
     purpose: 'Check a snapshot, and print its hash, revision, number of keys and size.',
     examples: [['Check a backup', 'etcdctl snapshot status backup.db -w table']],
     details: [
-      'The command checks every page and the digest, and also prints the storage version. It reads a file, the database of a data directory, or stdin for the file name -.',
+      'The command checks every page and the digest, and also prints the storage version. It reads a file, the database of a data directory, or stdin if the file name is a dash.',
     ],
   },
   'snapshot diff': {

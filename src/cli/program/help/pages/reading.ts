@@ -184,7 +184,7 @@ export const readingPages: HelpPages = {
     groups: historyGroups('timeout'),
     caveat: 'The history ends at the last compaction. To restore an earlier state, use rollback.',
     details: [
-      'Each change of a Kubernetes object shows its field manager on a terminal, in JSON, in YAML, and with --managers.',
+      'For a Kubernetes object, the output names the field manager of each change. To get that name in plain text in a pipe or a file, add --managers.',
     ],
   },
   'snapshot history': {

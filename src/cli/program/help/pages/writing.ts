@@ -81,7 +81,7 @@ export const writingPages: HelpPages = {
       ['Load the keys below another prefix', 'etcdctl import keys.jsonl --from-prefix=/app/ --to-prefix=/copy/'],
       ['Make a key of each setting in nested YAML', 'etcdctl import config.yaml --flatten --to-prefix=/app/'],
       [
-        'Check whether /app/ differs from a file of settings',
+        'Check whether /app/ differs from a file of full key names and their values',
         'etcdctl import app.yaml --prune=/app/ --if-exists=replace --dry-run --diff --exit-code',
       ],
       [
