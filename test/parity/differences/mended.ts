@@ -60,7 +60,7 @@ export const mended: readonly DeliberateDifference[] = [
   },
   {
     id: 'no-endpoint',
-    row: 'the same with no endpoint',
+    row: '`endpoint …`, `defrag` with no endpoint',
     reason: 'a check of nothing must not pass',
     cases: ['etcdctl endpoint health --endpoints='],
     aspects: ['exitCode', 'messages'],

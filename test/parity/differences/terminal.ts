@@ -6,7 +6,7 @@ const CHECKS = ['check perf with its flags', 'check datascale with its flags', '
 export const progress: readonly DeliberateDifference[] = [
   {
     id: 'progress-on-terminals',
-    row: 'a terminal',
+    row: 'progress bars',
     reason: 'a progress bar is drawn on a terminal alone; in a file or a pipe it is noise',
     cases: CHECKS,
     aspects: ['stdout'],
@@ -17,7 +17,7 @@ export const progress: readonly DeliberateDifference[] = [
   },
   {
     id: 'progress-on-terminals-3.7',
-    row: 'a terminal',
+    row: 'progress bars',
     reason: 'as progress-on-terminals; 3.6 and 3.7 draw on stderr',
     cases: CHECKS,
     aspects: ['messages'],
