@@ -33,27 +33,34 @@ function base64Field({ apiVersion, kind }: JsonObject): string | undefined {
   return kind === 'ConfigMap' ? 'binaryData' : undefined;
 }
 
+/** A template of a Secret may have a placeholder where a Secret has base64. */
+function fromBase64(value: JsonValue): Buffer | undefined {
+  const bytes = typeof value === 'string' ? Buffer.from(value, 'base64') : undefined;
+  return bytes?.toString('base64') === value ? bytes : undefined;
+}
+
 /**
  * Returns a passage for each scalar, empty list and empty map of an object. The `data` of a Secret and the `binaryData` of
  * a ConfigMap are decoded, also if they are inside another object, such as a List.
  */
 export function fieldsOf(object: JsonObject): Passage[] {
   const passages: Passage[] = [];
-  function addMap(path: string, map: JsonObject, isInSecret: boolean, isBase64: boolean): void {
+  function addMap(path: string, map: JsonObject, isInSecret: boolean, isEncoded: boolean): void {
     // A reference to a Secret has its kind too, but no data.
     const isHidden = isInSecret || (map['kind'] === 'Secret' && (path === '' || 'data' in map || 'stringData' in map));
-    const encoded = base64Field(map);
-    for (const [name, item] of Object.entries(map)) add(path + name, item, isHidden, isBase64 || name === encoded);
+    for (const [name, item] of Object.entries(map)) {
+      const bytes = isEncoded ? fromBase64(item) : undefined;
+      if (bytes === undefined) add(path + name, item, isHidden, name === base64Field(map));
+      else passages.push(passageOf(bytes, isHidden, path + name));
+    }
   }
-  function add(field: string, value: JsonValue, isHidden: boolean, isBase64: boolean): void {
+  function add(field: string, value: JsonValue, isHidden: boolean, isEncoded: boolean): void {
     if (Array.isArray(value)) {
       if (value.length === 0) passages.push({ field, lines: ['[]'], isHidden });
       value.forEach((item, index) => add(`${field}[${index}]`, item, isHidden, false));
     } else if (isObject(value)) {
       if (Object.keys(value).length === 0) passages.push({ field, lines: ['{}'], isHidden });
-      addMap(`${field}.`, value, isHidden, isBase64);
-    } else if (isBase64 && typeof value === 'string') {
-      passages.push(passageOf(Buffer.from(value, 'base64'), isHidden, field));
+      addMap(`${field}.`, value, isHidden, isEncoded);
     } else {
       passages.push({ field, lines: linesOf(String(value)), isHidden });
     }

@@ -76,6 +76,12 @@ it('a field that the decoder does not know is searched as bytes', async () => {
   expect(await grep('^spec')).toMatchObject({ code: 8, err: expect.stringContaining('unknown fields of 1 object') });
 });
 
+it('the plain text in a template of a Secret is found', async () => {
+  const data = { password: '${PASSWORD}', metadata: { team: 'payments' } };
+  const { grep } = await start({ '/a': object('Template', { spec: JSON.parse(object('Secret', { data })) }) });
+  expect((await grep('PASSWORD|payments')).out).toBe('/a: spec.data.password\n/a: spec.data.metadata.team\n');
+});
+
 it('a prefix without keys is reported, and is not repeated', async () => {
   const { grep } = await start({ '/app/password': 'hunter2' });
   const { code, err } = await grep('--prefix', '/app/', 'hunter2');

@@ -163,7 +163,8 @@ describe('the choice of the newest sound backup', () => {
   it("another cluster's backup does not replace a backup with a CORRUPT alarm", () => {
     const alarmed = { ...newest, revision: 5n, hasCorruptAlarm: true };
     const other = { ...backup('0.db', 9), revision: 9n };
-    const chosen = (older: object) => choiceOf({ ...sound, backups: [alarmed, older], newest: alarmed }).chosen;
+    const withOlder = (older: object): object => ({ backups: [alarmed, older], newest: alarmed });
+    const chosen = (older: object) => choiceOf({ ...sound, ...withOlder(older) }).chosen;
     expect([chosen(other), chosen({ ...other, detail: STRAY_DETAIL })]).toEqual([other, alarmed]);
   });
 });
