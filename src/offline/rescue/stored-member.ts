@@ -4,6 +4,7 @@
  */
 import { dirname, join } from 'node:path';
 import { attempt, type FileSystem } from '../../base/index.ts';
+import { formatId } from '../../base/etcd/member-ids.ts';
 import { AlarmType, type Member } from '../../protocol/wire/index.ts';
 import { toInfo } from '../../server/member/offline.ts';
 import { type DataDirPaths, isSnapFileName } from '../../storage/schema/index.ts';
@@ -41,6 +42,7 @@ interface StoredMembers {
   readonly members: readonly Member[];
   readonly isRemoved: boolean;
   readonly holdsRemoval: boolean;
+  readonly removedIds: readonly string[];
   /** Whether the member's log and database have only the cluster's bootstrap entries. */
   readonly isBlank: boolean;
   readonly lastIndex: bigint;
@@ -53,9 +55,9 @@ export function readStoredMembers(files: FileSystem, paths: DataDirPaths, member
   const {
     records = [],
     index = 0n,
-    wasRemoved = false,
+    removedIds = [],
     clusterVersion,
-  } = hasDatabase ? readBuckets(files, paths.database, memberId) : {};
+  } = hasDatabase ? readBuckets(files, paths.database) : {};
   const logged = readV2Content(files, paths, { index, clusterVersion });
   // Take names and client URLs from the database. The membership changes in the log lack them, because a member
   // publishes them separately when it starts.
@@ -64,11 +66,12 @@ export function readStoredMembers(files: FileSystem, paths: DataDirPaths, member
     return { ...member, name, clientUrls };
   });
   const own = members.find(({ id }) => id === memberId);
-  const holdsRemoval = wasRemoved || logged.pendingRemovals.includes(memberId);
+  const holdsRemoval = removedIds.includes(formatId(memberId)) || logged.pendingRemovals.includes(memberId);
   return {
     members: members.map(toInfo),
     isRemoved: own === undefined && holdsRemoval,
     holdsRemoval,
+    removedIds,
     lastIndex: logged.lastIndex,
     // The database alone does not show this, because etcd commits it later than the log.
     isBlank: hasDatabase && max(index, logged.lastIndex) <= BigInt(members.length) && !own?.clientUrls.length,

@@ -60,6 +60,6 @@ export { type Spool, spool } from './source/spool.ts';
 export { checkedSnapshotStream, META_BYTES, type SnapshotSource, statedSize } from './source/stream.ts';
 export { formatOf, formatOfFile, headOf } from './source/packed/formats.ts';
 export { entryName, isMemberDatabase, seriesOf, snapshotChunks, withUnpacked } from './source/packed/snapshot.ts';
-export { readAlarmTypes, readClusterVersion, readMembers } from './read/small-buckets.ts';
+export { keysOf, readAlarmTypes, readClusterVersion, readMembers } from './read/small-buckets.ts';
 export { memberStoreJson } from './member-store.ts';
 export { untilAborted } from './until-aborted.ts';

@@ -29,8 +29,10 @@ function isInDoubt({ missing, obstacle, departure, isUnusedRestore }: RiskEviden
 
 /** An old member that joins a cluster with another history can lose its own writes, or erase that cluster's writes. */
 export function decideStart(evidence: RiskEvidence): FileRisk {
-  const { answer, isForgotten, hasFormed, canServe } = evidence;
+  const { answer, isForgotten, hasFormed, hasRunAlone, canServe } = evidence;
   if (answer === 'lacks' || (isForgotten && canServe)) return 'choice';
+  // After `--force-new-cluster`, it tells the other members that they were removed, and they exit.
+  if (hasRunAlone && hasFormed) return 'choice';
   // Without a quorum, the member that has answered may merely have stopped before this member's first start.
   return (isForgotten && hasFormed) || isInDoubt(evidence) ? 'doubt' : 'none';
 }

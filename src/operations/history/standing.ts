@@ -1,4 +1,5 @@
 /** What the member list of a cluster shows about a stopped member's files. Unlike the keys, that list needs no login. */
+import { formatId } from '../../base/etcd/member-ids.ts';
 import type { ClusterList, StoredData, StoredList } from '../../host/machine/facts/index.ts';
 import type { Member } from '../../protocol/wire/index.ts';
 
@@ -36,15 +37,15 @@ export const hasFormed = ({ members }: { readonly members: readonly Member[] }):
 
 export function standingOf({ stored, storedList, other, entry }: Views): Standing {
   const files = stored?.kind === 'member' ? stored : undefined;
-  const { members = [], lastIndex = 0n } = storedList ?? {};
+  const { members = [], lastIndex = 0n, removedIds = [] } = storedList ?? {};
   const listedWith = (id: bigint | undefined) => other?.members.find(({ ID }) => ID === id);
   const [own, listed] = [members.find(({ ID }) => ID === files?.memberId), listedWith(files?.memberId)];
   // A restore writes one entry for each member, and its database may still have the client URLs from the snapshot.
   const isUnusedRestore = files?.restoredAt !== undefined && lastIndex <= members.length;
   const hasServed = own !== undefined && hasStarted(own) && !isUnusedRestore;
   const isEntryStarted = entry !== undefined && hasStarted(entry);
-  // A founding member has its name from the beginning.
-  const isAddedAgain = entry !== undefined && entry.ID !== files?.memberId && entry.name === '';
+  // A founding member has its name from the beginning. Only a restore brings back an ID that was removed.
+  const isAddedAgain = entry?.name === '' && entry.ID !== files?.memberId && !removedIds.includes(formatId(entry.ID));
   // `--force-new-cluster` keeps a single member, and a member that comes back gets a new ID. So two old IDs rule it out.
   const departure = members.filter(({ ID }) => listedWith(ID)).length < 2 ? 'maybe-dropped' : 'removed';
   return {

@@ -56,6 +56,8 @@ export interface StoredList {
   readonly isRemoved: boolean;
   /** Whether its log has its removal. A member often stops before it learns that this entry is committed. */
   readonly holdsRemoval?: boolean;
+  /** The IDs of all members of whose removal it has learned, in hexadecimal. */
+  readonly removedIds?: readonly string[];
   /** Whether the member's log and database have only the bootstrap entries of a new cluster. */
   readonly isBlank: boolean;
   /** The index of the last entry in the write-ahead log. */

@@ -5,7 +5,7 @@ import { BboltError, Database } from '../../../storage/bbolt/index.ts';
 import { AUTH, MEMBERS_REMOVED_BUCKET, type MemberRecord } from '../../../storage/schema/index.ts';
 import { decodeMemberIds, WalError } from '../../../storage/wal/index.ts';
 import type { StoredState, Unread } from '../../../ecosystem/upgrade/index.ts';
-import { readClusterVersion, readMembers, storedPosition } from '../../snapshot/index.ts';
+import { keysOf, readClusterVersion, readMembers, storedPosition } from '../../snapshot/index.ts';
 import { findDataDir } from '../paths.ts';
 import { readV2Content } from './v2-content.ts';
 
@@ -51,7 +51,7 @@ export function readStoredState(files: FileSystem, dataDir: string, walDir: stri
 const describe = ({ id, name }: MemberRecord): string => (name === '' ? formatId(id) : `${formatId(id)} (${name})`);
 
 /** A running member reuses pages, so a result is valid only if no commit happened during the read. */
-export function readBuckets(files: FileSystem, path: string, memberId?: bigint) {
+export function readBuckets(files: FileSystem, path: string) {
   using file = files.open(path, 'read');
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
     const database = new Database(file);
@@ -61,9 +61,7 @@ export function readBuckets(files: FileSystem, path: string, memberId?: bigint) 
         records: readMembers(database),
         index: storedPosition(database).index,
         clusterVersion: readClusterVersion(database),
-        wasRemoved:
-          memberId !== undefined &&
-          database.bucket(MEMBERS_REMOVED_BUCKET)?.get(Buffer.from(formatId(memberId))) !== undefined,
+        removedIds: keysOf(database, MEMBERS_REMOVED_BUCKET),
         isAuthEnabled: database.bucket('auth')?.get(AUTH.enabled)?.[0] === 1,
       };
       if (isCurrent()) return buckets;

@@ -81,8 +81,10 @@ const isBlank = (side: Side): boolean => side.revision === 1n && !side.mayHaveV2
 const isUnused = (cluster: ClusterList): boolean => !hasFormed(cluster) && cluster.members.every(({ name }) => name);
 
 /** Undefined if the cluster is known to have another history. */
-function whyNotCompared({ answer, missing, isForgotten, canServe }: RiskEvidence, error?: string): string | undefined {
+function whyNotCompared(evidence: RiskEvidence, error?: string): string | undefined {
+  const { answer, missing, isForgotten, hasRunAlone, canServe } = evidence;
   if (answer === 'lacks' || (isForgotten && canServe)) return undefined;
+  if (hasRunAlone) return 'it has run as a cluster of its own';
   if (missing === 'last-entries') return 'the cluster lacks its last entries, which may have been acknowledged';
   return error ?? `a compaction ${missing ? 'hides why its keys are gone there' : 'or damage hides its last writes'}`;
 }

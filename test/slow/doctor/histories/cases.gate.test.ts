@@ -124,6 +124,14 @@ const FURTHER: readonly Case[] = [
     onKubeadm({ kind: 'force a member that has missed the last write', on: [1], starts: true }),
     'choice',
   ],
+  [
+    'a member was forced to run alone and stopped again, and the other members are back',
+    onKubeadm(
+      { kind: 'force a new cluster', on: [3], afterPowerCut: true },
+      { kind: 'stop', on: [1, 2], starts: true },
+    ),
+    'choice',
+  ],
   ['the log of a member was deleted', onKubeadm({ kind: 'delete the log', on: [3], starts: true }), 'healthy'],
 ];
 
