@@ -9,7 +9,7 @@ import { freeText, int64, string } from '../flags/index.ts';
 import { type ProgressBar, progressBar } from '../io/progress.ts';
 
 export const consistencyFlag = {
-  consistency: string('l', 'l (linearizable) needs a quorum; s (serializable) does not, but may read stale data', {
+  consistency: string('l', 'with l (linearizable), a read needs a quorum; with s (serializable), it may be stale', {
     values: ['l', 's'],
     empty: 'invalid',
   }),

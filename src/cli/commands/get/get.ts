@@ -29,7 +29,7 @@ import { isPlain, rangeMethod, rangePrinter } from '../../command-parts/values/p
 import { showsRemarks } from '../../io/audience.ts';
 
 export const getFlags = {
-  consistency: string('l', 'l (linearizable) needs a quorum; s (serializable) does not, but may read stale data', {
+  consistency: string('l', 'with l (linearizable), a read needs a quorum; with s (serializable), it may be stale', {
     values: ['l', 's'],
     empty: 'invalid',
   }),

@@ -12,7 +12,10 @@ import { printHistory } from './print.ts';
 
 const flags = {
   prefix: bool(false, 'show all keys that begin with the key'),
-  diff: bool(false, 'show the changed lines of each version; with -w json or another format, add the previous value'),
+  diff: bool(
+    false,
+    'show the changed lines of each version; with -w json or yaml, each version includes its previous value',
+  ),
   limit: uint(0, 'show only the newest N changes'),
   rev: int64(0n, 'show only the changes of this revision and later revisions'),
   keysOnly: bool(false, 'show the changes without their values'),

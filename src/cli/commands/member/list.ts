@@ -8,7 +8,7 @@ import { string } from '../../flags/index.ts';
 import { allowsStale } from '../../command-parts/ranges.ts';
 
 const flags = {
-  consistency: string('l', 'l (linearizable) needs a quorum; s (serializable) does not, but may read stale data', {
+  consistency: string('l', 'with l (linearizable), a read needs a quorum; with s (serializable), it may be stale', {
     values: ['l', 's'],
     empty: 'invalid',
   }),

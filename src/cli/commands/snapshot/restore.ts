@@ -46,10 +46,7 @@ const flags = {
   name: freeText('default', 'name of this member', { empty: 'meaningful' }),
   skipHashCheck: bool(false, 'accept a file without its hash, such as a database copied from a data directory'),
   initialMemoryMapSize: uint64(0n, 'ignored, because this tool does not map the database into memory'),
-  bumpRevision: uint64(
-    0n,
-    'raise the revision by this amount (default with --as: 1000000000, or more if the old member was further ahead)',
-  ),
+  bumpRevision: uint64(0n, 'raise the revision by this amount (default with --as: at least 1000000000)'),
   markCompacted: bool(false, 'mark the latest revision as compacted (needed with --bump-revision; default with --as)'),
   as: freeText('', 'restore the member with this name, keeping the member list of the snapshot', {
     empty: 'refused',
