@@ -3,7 +3,7 @@
 export interface DecodedPairJson {
   /** The key as text. */
   readonly key?: string;
-  /** Replaces `key` if the key is not UTF-8. */
+  /** Replaces a non-UTF-8 `key`. */
   readonly key64?: Uint8Array;
   /** The revision that created the key. */
   readonly create_revision: bigint;

@@ -36,14 +36,11 @@ export interface CheckEntry {
   readonly code: string;
   /** The finding, or the reason for the skip. Absent for a check that passed. */
   readonly text?: string;
-  /** The command or the action that helps. */
+  /** The suggested command or action. */
   readonly fix?: string;
-  /** The flags that the fix sets in the member's definition. */
+  /** The flags that the fix sets in the member's configuration. */
   readonly edits?: readonly SettingEdit[];
-  /**
-   * Figures by their names, with durations in milliseconds. A check that passed has the figures that are closest to
-   * its limit.
-   */
+  /** Named figures, with durations in milliseconds. For a passed check, these are the figures closest to its limit. */
   readonly values?: Readonly<Record<string, string | number>>;
   /** All figures of a check that passed. */
   readonly measured?: readonly Measured[];
@@ -52,14 +49,14 @@ export interface CheckEntry {
 export interface SettingEdit {
   /** The name of etcd's flag, without dashes. */
   readonly flag: string;
-  /** Absent if the setting is to be removed. Words in capitals, such as `FILE`, are placeholders. */
+  /** The new value. Absent if the fix removes the flag. Words in capitals, such as `FILE`, are placeholders. */
   readonly value?: string;
 }
 
 export interface Measured {
   /** The name of the measured member. */
   readonly member?: string;
-  /** Figures by their names. */
+  /** Named figures. */
   readonly values: Readonly<Record<string, string | number>>;
 }
 
@@ -77,7 +74,7 @@ export interface PastEventEntry {
   readonly text: string;
   /** The time of the first event. Absent if the log lacks the year or the zone. */
   readonly first_time?: string;
-  /** The time of the last event, likewise. */
+  /** The time of the last event. Absent if the log lacks the year or the zone. */
   readonly last_time?: string;
 }
 
@@ -88,27 +85,27 @@ export interface EvidenceEntry {
   readonly state: 'down' | 'stopping' | 'starting' | 'serving' | 'unknown';
   /** The release of etcd. */
   readonly version?: string;
-  /** The image or the program that the definition runs. */
+  /** The member's container image or executable. */
   readonly program?: string;
   /** The user that runs etcd. */
   readonly user?: string;
-  /** How often etcd has ended in a row without being asked to. */
+  /** The number of consecutive unplanned ends of etcd. */
   readonly end_count: number;
-  /** How the last run that is over has ended. */
+  /** How etcd last ended. */
   readonly last_end?: RunEndEntry;
-  /** The run that has written `lines`. */
+  /** Which run of etcd wrote `lines`. */
   readonly run: 'ended' | 'present';
-  /** The first and the latest errors of that run, without passwords. */
+  /** The first and the latest errors of one run of etcd, without passwords. */
   readonly lines: readonly QuotedLineEntry[];
-  /** The settings whose names or values these lines contain. */
+  /** The settings whose names or values appear in `lines`. */
   readonly settings: readonly MentionedSettingEntry[];
-  /** The host names in these settings. */
+  /** The host names in `settings`. */
   readonly names: readonly ResolvedNameEntry[];
-  /** The probes of the pod, if a signal has ended that run. */
+  /** The pod's startup and liveness probes, if a signal ended the run that wrote `lines`. */
   readonly probes: readonly string[];
-  /** Where the run listens for clients, according to its log. */
+  /** Where etcd listens for clients, according to its log. */
   readonly client_listeners?: readonly string[];
-  /** Where the run listens for peers, according to its log. */
+  /** Where etcd listens for peers, according to its log. */
   readonly peer_listeners?: readonly string[];
   /** With `--local`, who listens at the member's ports. */
   readonly ports: readonly PortEntry[];
@@ -117,7 +114,7 @@ export interface EvidenceEntry {
 }
 
 export interface RunEndEntry {
-  /** `planned`, or one of the kinds of ends in `history`. */
+  /** `planned`, or an end that `history[].kind` lists. */
   readonly kind: string;
   /** The description of the end. */
   readonly text: string;
@@ -125,9 +122,9 @@ export interface RunEndEntry {
   readonly exit_code?: number;
   /** The name of the signal, such as `SIGSEGV`. */
   readonly signal?: string;
-  /** The time since the end. Absent for a given log. */
+  /** The time since etcd ended. Absent with `--log`. */
   readonly ago_ms?: number;
-  /** How long the run has lasted. */
+  /** How long etcd had run. */
   readonly lasted_ms?: number;
 }
 
@@ -138,7 +135,7 @@ export interface QuotedLineEntry {
   readonly text: string;
   /** The line's paths, addresses and figures, each as `name=value`. */
   readonly fields: readonly string[];
-  /** The number of lines that are alike. */
+  /** The number of similar lines. */
   readonly count: number;
 }
 
@@ -156,12 +153,12 @@ export interface MentionedSettingEntry {
 export interface ResolvedNameEntry {
   /** The host name. */
   readonly name: string;
-  /** The addresses that the node finds for the name. */
+  /** What the name resolves to on the node. */
   readonly addresses: readonly string[];
 }
 
 export interface PortEntry {
-  /** The number of the port. */
+  /** The port number. */
   readonly port: number;
   /** Who listens at the port. */
   readonly holder: 'nobody' | 'member' | 'other' | 'unknown';
@@ -169,9 +166,9 @@ export interface PortEntry {
   readonly host?: string;
   /** The ID of the listening process. */
   readonly pid?: number;
-  /** The name of that process. */
+  /** The listening process's name. */
   readonly program?: string;
-  /** The systemd unit of that process. */
+  /** The listening process's systemd unit. */
   readonly service?: string;
 }
 
@@ -186,7 +183,7 @@ export interface DataDirectoryEntry {
   readonly mode?: string;
   /** The largest parts of the directory. */
   readonly parts: readonly DataPartEntry[];
-  /** The free space on its file system. */
+  /** The free space on the directory's file system. */
   readonly free_size?: number;
   /** The stored alarms. Absent if they cannot be read. */
   readonly alarms?: readonly string[];
@@ -243,7 +240,7 @@ export interface UpgradeJson {
   readonly obstacles: readonly ObstacleJson[];
   /** The known obstacles to later steps. They do not affect the verdict. */
   readonly later: readonly ObstacleJson[];
-  /** The day of the latest release of etcd that the rules cover, such as `2026-12-15`. */
+  /** The date of the latest etcd release that the rules cover, such as `2026-12-15`. */
   readonly reviewed_until: string;
 }
 
@@ -259,7 +256,7 @@ export interface UpgradeStepEntry {
 }
 
 export interface ObstacleJson {
-  /** In `later`, the release that the obstacle blocks. */
+  /** The release that the obstacle blocks. Only in `later`. */
   readonly before?: string;
   /** The severity, as in `doctor`. */
   readonly level: 'fail' | 'warn' | 'unknown' | 'skipped';
@@ -269,7 +266,7 @@ export interface ObstacleJson {
   readonly member?: string;
   /** The description of the obstacle. */
   readonly text: string;
-  /** The command or the action that helps. */
+  /** The suggested command or action. */
   readonly fix?: string;
   /** Where etcd documents or implements the rule. */
   readonly source?: string;

@@ -10,16 +10,16 @@ export interface LsJson {
   readonly prefix: boolean;
   /** The number of keys that the entry stands for. */
   readonly keys?: number;
-  /** The size of these keys and their values. Only for a snapshot. */
+  /** The size of the entry's keys and values. Only for a snapshot. */
   readonly size?: number;
-  /** The revision of their latest change. Only for a snapshot. */
+  /** The revision of the entry's latest change. Only for a snapshot. */
   readonly modRevision?: bigint;
 }
 
 export interface GrepJson {
   /** A selected key. */
   readonly key?: string;
-  /** Replaces `key` if the key is not UTF-8. */
+  /** Replaces a non-UTF-8 `key`. */
   readonly key64?: Uint8Array;
   /** The matching lines. The list is empty for a binary value, and with `-l`, `-L` or `--raw`. */
   readonly matches: readonly GrepMatch[];
@@ -28,7 +28,7 @@ export interface GrepJson {
 export interface GrepMatch {
   /** The path of the field. Only in a Kubernetes object. */
   readonly field?: string;
-  /** The line, which is cut around its match if it is long. It is absent in a Secret. */
+  /** The matching line. A long line is cut around its match. Absent for a Secret. */
   readonly text?: string;
 }
 
@@ -46,13 +46,13 @@ export interface GroupNames {
   readonly kind?: string | null;
   /** The key. */
   readonly key?: string | null;
-  /** Replaces `prefix` if the name is not UTF-8. */
+  /** Replaces a non-UTF-8 `prefix`. */
   readonly prefix64?: Uint8Array;
-  /** Replaces `namespace` likewise. */
+  /** Replaces a non-UTF-8 `namespace`. */
   readonly namespace64?: Uint8Array;
-  /** Replaces `kind` likewise. */
+  /** Replaces a non-UTF-8 `kind`. */
   readonly kind64?: Uint8Array;
-  /** Replaces `key` likewise. */
+  /** Replaces a non-UTF-8 `key`. */
   readonly key64?: Uint8Array;
 }
 
@@ -70,7 +70,7 @@ export interface UsageJson extends GroupNames {
 export interface WritesJson extends GroupNames {
   /** The field manager, or `null` if it is unknown. */
   readonly manager?: string | null;
-  /** Replaces `manager` if the name is not UTF-8. */
+  /** Replaces a non-UTF-8 `manager`. */
   readonly manager64?: Uint8Array;
   /** The sum of `puts` and `deletes`. */
   readonly writes: number;
@@ -100,14 +100,17 @@ export interface WrittenCounts {
   readonly added: number;
   /** The number of keys that were overwritten. */
   readonly replaced: number;
-  /** The number of keys that were already as wanted. */
+  /** The number of keys that needed no change. */
   readonly equal: number;
   /** The number of existing keys that were left as they are. */
   readonly skipped: number;
 }
 
 export interface ImportJson extends WrittenCounts {
-  /** The number of [keys with a lease](../guides/import.md#keys-with-a-lease) that were not imported. Absent instead of 0. */
+  /**
+   * The number of [keys with a lease](../guides/import.md#keys-with-a-lease) that were not imported. Absent if there
+   * are none.
+   */
   readonly left_out?: number;
   /** The number of deleted keys. Present with `--prune`. */
   readonly deleted?: number;
@@ -133,7 +136,7 @@ export interface EditJson {
   readonly changed: boolean;
   /** The revision of the write. Absent if nothing was written. */
   readonly revision?: bigint;
-  /** Present if a dry run kept the change from being written. */
+  /** Present if a dry run left a change unwritten. */
   readonly dry_run?: true;
 }
 

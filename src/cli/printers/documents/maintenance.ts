@@ -4,7 +4,7 @@
  */
 
 export interface DefragJson {
-  /** The members, including the members that were left out. */
+  /** All members, including those that were left out. */
   readonly members: readonly DefragEntry[];
   /** Present if the leadership was moved. */
   readonly leader_moved?: LeaderMove;
@@ -89,9 +89,9 @@ export interface AlarmEntry {
 export interface QuotaUsage {
   /** The member's name. */
   readonly name: string;
-  /** The size of its database file. */
+  /** The member's database size. */
   readonly size: bigint;
-  /** Its quota, or 0 if it has no limit. */
+  /** The member's quota, or 0 for no limit. */
   readonly quota: bigint;
 }
 
@@ -100,6 +100,6 @@ export interface FillCause {
   readonly code: 'no-auto-compaction' | 'runaway-writer' | 'keys-fill-quota' | 'space-reclaimable';
   /** The description of the cause. */
   readonly text: string;
-  /** The command or the action that helps. */
+  /** The suggested command or action. */
   readonly fix: string;
 }

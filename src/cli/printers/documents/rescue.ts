@@ -7,7 +7,7 @@ import type { UpgradeJson } from './doctor.ts';
 export interface InspectJson {
   /** An entry for each data directory. */
   readonly members: readonly InspectedMember[];
-  /** The data directories with the most recent data. It is empty if their cluster IDs differ. */
+  /** The data directories with the most recent data. Empty if the directories have different cluster IDs. */
   readonly furthest: readonly string[];
   /** Present with `--upgrade-to`. */
   readonly upgrade?: UpgradeJson;
@@ -42,7 +42,7 @@ export interface InspectedMember {
   readonly log: LogState | null;
   /** The term of the last entry in the log or the database. */
   readonly term: bigint;
-  /** The index of that entry. */
+  /** The index of the last entry in the log or the database. */
   readonly index: bigint;
   /** The problems of the files. */
   readonly findings: readonly FileFinding[];
@@ -57,7 +57,7 @@ export interface NextReleaseEntry {
   readonly release: string;
   /** The obstacles, as texts. */
   readonly obstacles: readonly string[];
-  /** The command that prints their fixes. */
+  /** The command that prints the obstacles' fixes. */
   readonly command: string;
 }
 
@@ -82,7 +82,7 @@ export interface LogState {
 export interface FileFinding {
   /** The affected files. */
   readonly part: 'database' | 'log' | 'snap';
-  /** etcd does not start with a `fatal` finding, and starts with a `notice`. */
+  /** A `fatal` finding keeps etcd from starting, but a `notice` does not. */
   readonly severity: 'fatal' | 'unsafe' | 'notice';
   /** The description. */
   readonly message: string;

@@ -12,7 +12,7 @@ export interface SavedJson {
   readonly sha256: string;
   /** The snapshot's revision. */
   readonly revision: bigint;
-  /** The number of its keys. */
+  /** The snapshot's number of keys. */
   readonly keys: number;
   /** The paths of the older snapshots that were removed. */
   readonly removed: readonly string[];
@@ -32,7 +32,7 @@ export interface ListedSnapshot {
   readonly path: string;
   /** The ID of the snapshot's cluster. */
   readonly cluster_id: string;
-  /** The number of its [series of backups](snapshots.md#rotation), from 1. */
+  /** The snapshot's [series of backups](snapshots.md#rotation), numbered from 1. */
   readonly history: number;
   /** The time at which it was saved. */
   readonly saved_at: string;
@@ -45,14 +45,14 @@ export interface ListedSnapshot {
   /** Why a file that is not sound cannot be restored. */
   readonly problem?: string;
   /**
-   * With `--keep` flags: the rules that keep it, of `last`, `within`, `daily`, `weekly` and `monthly`. It is empty if the
-   * snapshot would be removed, and has `other` if the rotation leaves the snapshot alone.
+   * The `--keep` rules that keep the snapshot: `last`, `within`, `daily`, `weekly` or `monthly`. `other` means that
+   * rotation leaves it alone, and an empty list that it would be removed. Absent without `--keep` flags.
    */
   readonly kept_by?: readonly string[];
 }
 
 export interface VerifyJson {
-  /** Whether there are no problems. A missing digest is no problem. */
+  /** True if no problem was found. A missing digest is allowed. */
   readonly sound: boolean;
   /** The state of the SHA-256 at the end of the file. */
   readonly digest: 'matches' | 'differs' | 'absent';
@@ -75,7 +75,7 @@ export interface BackupCheckJson {
   readonly problems: readonly BackupRemark[];
   /** The warnings, which fail the check only with `--strict`. */
   readonly warnings: readonly BackupRemark[];
-  /** The newest backup that is sound or was accepted as encrypted, or `null` if there is no such backup. */
+  /** The newest backup that is sound or that `--accept-encrypted` accepts. `null` if there is none. */
   readonly newest: BackupJson | null;
   /** All backups that were found. */
   readonly backups: readonly BackupJson[];
@@ -102,7 +102,7 @@ export interface BackupJson {
   readonly ageSeconds?: number;
   /** The time of the backup, if it is known. */
   readonly savedAt?: string;
-  /** Where that time comes from. */
+  /** Where `savedAt` comes from. */
   readonly timeFrom?: 'name' | 'mtime';
   /** The size of the backup. */
   readonly size?: number;
