@@ -86,7 +86,7 @@ describeTogether('history', {}, (scene) => {
     );
     const headings = `revision ${third}: PUT w (version 3) by loop\nrevision ${second}: PUT w (version 2) by loop\n`;
     expect((await history(`w --keys-only --rev=${second}`, { tty: true })).out).toBe(headings);
-    expect((await history('w', { tty: true })).out).toContain('PUT w (version 1) by helm\n  {');
+    expect((await history('w', { tty: true })).out).toContain('PUT w (version 1) by helm\n  apiVersion: ');
   });
 
   it('history formats values in the same way for a pipe and for a terminal', async () => {

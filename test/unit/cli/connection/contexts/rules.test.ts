@@ -46,7 +46,7 @@ describe('a hint before the target is known', () => {
   );
 
   it('flags may come from an alias, so a command that only reads stays whole', async () =>
-    expect((await run(`--endpoints=${OTHER} grep`)).err).toContain(': etcdctl export PREFIX --decode | grep'));
+    expect((await run(`--endpoints=${OTHER} wait`)).err).toContain(': etcdctl endpoint health --cluster'));
 
   it('a line that names no cluster gets a whole command, and so do the examples in the help', async () => {
     expect((await run('rm /a --prefix')).err).toContain('in v3: etcdctl del KEY');
