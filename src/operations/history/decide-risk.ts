@@ -19,6 +19,9 @@ export interface RiskEvidence extends Standing {
  */
 export type FileRisk = 'none' | 'not-compared' | 'doubt' | 'choice';
 
+const hasAnotherHistory = ({ answer, isForgotten, canServe }: RiskEvidence): boolean =>
+  answer === 'lacks' || (isForgotten && canServe);
+
 function isInDoubt({ missing, obstacle, departure, isUnusedRestore }: RiskEvidence): boolean {
   if (missing === 'all-keys') return true;
   if (missing === 'last-entries') return departure === 'maybe-dropped';
@@ -29,8 +32,8 @@ function isInDoubt({ missing, obstacle, departure, isUnusedRestore }: RiskEviden
 
 /** An old member that joins a cluster with another history can lose its own writes, or erase that cluster's writes. */
 export function decideStart(evidence: RiskEvidence): FileRisk {
-  const { answer, isForgotten, hasFormed, hasRunAlone, canServe } = evidence;
-  if (answer === 'lacks' || (isForgotten && canServe)) return 'choice';
+  const { isForgotten, hasFormed, hasRunAlone } = evidence;
+  if (hasAnotherHistory(evidence)) return 'choice';
   // After `--force-new-cluster`, it tells the other members that they were removed, and they exit.
   if (hasRunAlone && hasFormed) return 'choice';
   // Without a quorum, the member that has answered may merely have stopped before this member's first start.
@@ -46,4 +49,13 @@ export function decideSettingAside(evidence: RiskEvidence): FileRisk {
   if (answer === 'lacks' || !isKnown) return 'choice';
   if (hasDoubt) return hasRunAlone ? 'choice' : 'doubt';
   return answer === 'unknown' ? 'choice' : 'not-compared';
+}
+
+/** Undefined if the cluster is known to have another history. */
+export function whyNotCompared(evidence: RiskEvidence, error?: string): string | undefined {
+  const { missing, hasRunAlone } = evidence;
+  if (hasAnotherHistory(evidence)) return undefined;
+  if (hasRunAlone) return 'it has run as a cluster of its own';
+  if (missing === 'last-entries') return 'the cluster lacks its last entries, which may have been acknowledged';
+  return error ?? `a compaction ${missing ? 'hides why its keys are gone there' : 'or damage hides its last writes'}`;
 }

@@ -6,7 +6,14 @@ import { ClientError } from '../../../client/index.ts';
 import type { ClusterList } from '../../../host/machine/facts/index.ts';
 import type { Member } from '../../../protocol/wire/index.ts';
 import type { AnsweringMember, EndpointView } from '../../cluster/index.ts';
-import { decideSettingAside, type decideStart, hasFormed, type RiskEvidence, standingOf } from '../../history/index.ts';
+import {
+  decideSettingAside,
+  type decideStart,
+  hasFormed,
+  type RiskEvidence,
+  standingOf,
+  whyNotCompared,
+} from '../../history/index.ts';
 import { answeringStates, type Facts } from './facts.ts';
 import type { MemberCondition } from './member-conditions.ts';
 import { localHistory } from './node/history.ts';
@@ -79,15 +86,6 @@ const isBlank = (side: Side): boolean => side.revision === 1n && !side.mayHaveV2
 
 /** A cluster that has never had a quorum has data only if it was restored, and a restore leaves its members without names. */
 const isUnused = (cluster: ClusterList): boolean => !hasFormed(cluster) && cluster.members.every(({ name }) => name);
-
-/** Undefined if the cluster is known to have another history. */
-function whyNotCompared(evidence: RiskEvidence, error?: string): string | undefined {
-  const { answer, missing, isForgotten, hasRunAlone, canServe } = evidence;
-  if (answer === 'lacks' || (isForgotten && canServe)) return undefined;
-  if (hasRunAlone) return 'it has run as a cluster of its own';
-  if (missing === 'last-entries') return 'the cluster lacks its last entries, which may have been acknowledged';
-  return error ?? `a compaction ${missing ? 'hides why its keys are gone there' : 'or damage hides its last writes'}`;
-}
 
 /** The risk of a step with the node's member, which serves no clients. */
 export async function riskOfFiles(facts: Facts, situation: Situation, decide: typeof decideStart): Promise<Risk> {
