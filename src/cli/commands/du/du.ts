@@ -9,9 +9,9 @@ import {
   readFileSpace,
   sumUsage,
   type Usage,
+  type UsageRow,
   usageInKeyOrder,
   type UsageOptions,
-  type UsageRow,
 } from '../../../operations/usage/index.ts';
 import type { Context } from '../../program/context.ts';
 import { badArgs } from '../../errors/errors.ts';
@@ -45,9 +45,14 @@ const run = (context: Context, options: Options): Promise<void> =>
     (options.path === undefined ? printCluster : printSnapshot)(context, { ...options, filterOf }),
   );
 
-/** @param rows the rows without the total, which a single row only repeats */
-function hintAtOnlyFolder(context: Context, rows: readonly UsageRow[], { by, prefix, delimiter }: Options): void {
-  const name = by === 'prefix' && rows.length === 1 ? rows[0]?.name : undefined;
+/** A single row that has all keys only repeats the total. */
+function hintAtOnlyFolder(
+  context: Context,
+  rows: readonly UsageRow[],
+  total: UsageRow | undefined,
+  { by, prefix, delimiter }: Options,
+): void {
+  const name = by === 'prefix' && rows.length === 1 && rows[0]?.keys === total?.keys ? rows[0]?.name : undefined;
   if (name !== undefined && name.length > prefix.length && equalBytes(name.subarray(-delimiter.length), delimiter))
     hintAtNextLevel(context, name);
 }
@@ -66,7 +71,7 @@ async function printSnapshot(context: Context, options: Options): Promise<void> 
     const format = isForPeople ? 'table' : settings.format;
     await printInBatches(rows, format, (batch) => {
       print.report(groupsReport(batch));
-      if (isForPeople) hintAtOnlyFolder(context, batch.slice(0, -1), options);
+      if (isForPeople) hintAtOnlyFolder(context, batch.slice(0, -1), batch.at(-1), options);
     });
   });
 }
@@ -76,7 +81,7 @@ async function printCluster(context: Context, options: Options): Promise<void> {
   hintAtSnapshot(context, options.prefix, (file) => etcdctl`snapshot du ${file}`);
   const usage = await measureCluster(context, options);
   print.report(usageReport(usage));
-  hintAtOnlyFolder(context, usage.rows, options);
+  hintAtOnlyFolder(context, usage.rows, usage.total, options);
   if (usage.total?.keys === 0) hintAtWildcard(context, options.prefix);
   // The line about the database file is printed only on a terminal, because scripts expect the total in the last line.
   if (settings.format !== 'simple' || !io.stdout.isTty) return;
