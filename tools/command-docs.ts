@@ -43,7 +43,3 @@ export const toolDocs = (): Promise<[CommandDoc, CommandDoc]> =>
   Promise.all([commandDoc(etcdctlTree, []), commandDoc(etcdutlTree, [])]);
 
 export const withDescendants = (doc: CommandDoc): CommandDoc[] => [doc, ...doc.children.flatMap(withDescendants)];
-
-/** Returns each example below its caption, which is a comment of the shell. */
-export const exampleLines = ({ examples }: CommandDoc): string =>
-  examples.map(([caption, command]) => `# ${caption}\n${command}`).join('\n');

@@ -2,7 +2,7 @@
 import { flagLines } from '../../src/cli/flags/usage.ts';
 import { groups } from '../../src/cli/program/command-node.ts';
 import { flagsInGo } from '../../src/cli/program/go-commands.ts';
-import { type CommandDoc, exampleLines, toolDocs, withDescendants } from '../command-docs.ts';
+import { type CommandDoc, toolDocs, withDescendants } from '../command-docs.ts';
 import { anchorOf } from '../site/anchors.ts';
 import { code, fenced, helpAsMarkdown, inline, table } from './markdown.ts';
 
@@ -128,7 +128,10 @@ const commandBlocks = (command: CommandDoc, origin: Origin | undefined): string[
   flagsInGo(nameOf(command)) === undefined ? NOT_IN_GO : '',
   helpAsMarkdown(command.description),
   command.alias === undefined ? '' : `You can also write ${code(command.alias)} for ${code(command.node.name)}.`,
-  `For example:\n\n${fenced('sh', exampleLines(command))}`,
+  // The captions are not comments in the code, because an interactive zsh would run a pasted comment.
+  ...command.examples.map(
+    ([caption, line]) => `${helpAsMarkdown(caption).replace(/\.$/, '')}:\n\n${fenced('sh', line)}`,
+  ),
   ...(origin === undefined ? [flagTable(command)] : flagBlocks(command, origin)),
 ];
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { flagName, type FlagSpecs } from '../../src/cli/flags/index.ts';
 import { placeholderOf } from '../../src/cli/flags/usage.ts';
 import { helpFlag } from '../../src/cli/program/program.ts';
-import { type CommandDoc, exampleLines, toolDocs, withDescendants } from '../command-docs.ts';
+import { type CommandDoc, toolDocs, withDescendants } from '../command-docs.ts';
 import { version } from '../project.ts';
 
 /** Writes `etcdctl.1`, `etcdctl-member-add.1` and so on, and returns their file names. */
@@ -33,7 +33,8 @@ function page(doc: CommandDoc): string {
       ...(isRoot ? [] : ['.PP', 'Global options are listed in', `${link(names.slice(0, 1))}.`]),
     ],
     ENVIRONMENT: node.readsVariables ? paragraphs(environment) : [],
-    EXAMPLES: examples.length > 0 ? ['.nf', escape(exampleLines(doc)), '.fi'] : [],
+    EXAMPLES:
+      examples.length > 0 ? ['.nf', ...examples.map(([caption, line]) => escape(`# ${caption}\n${line}`)), '.fi'] : [],
     'SEE ALSO': isRoot ? [] : [link(names.slice(0, -1))],
   };
   const body = Object.entries(sections).flatMap(([name, lines]) => (lines.length > 0 ? [`.SH ${name}`, ...lines] : []));

@@ -22,7 +22,7 @@ it('the reference marks only the commands and flags that Go lacks', () => {
 it('the reference has meanings, defaults, inherited flags and examples', () => {
   expect(page('global-flags')).toMatch(/^\| `--dial-timeout DURATION` \| \w.* The default is `2s`\. \|$/m);
   expect(page('etcdctl/endpoint')).toMatch(/^\| `--cluster` /m);
-  expect(page('etcdutl/snapshot')).toMatch(/```sh\n# .+\netcdutl snapshot restore /);
+  expect(page('etcdutl/snapshot')).toMatch(/\w:\n\n```sh\netcdutl snapshot restore /);
 });
 
 it.each([
