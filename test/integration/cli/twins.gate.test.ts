@@ -110,7 +110,7 @@ describe('on a terminal', () => {
     mkdirSync(backups);
     await save('--dir', backups);
     const { out } = await runPatiently(['snapshot', 'list', backups], undefined, TERMINAL);
-    expect(out).toMatch(/^.*backups\/.*:\nAGE +SIZE +REVISION +STATE +FILE\n0m +\d+ kB +\d+ +sound +\S.*\n$/);
+    expect(out).toMatch(/^AGE +SIZE +REVISION +STATE\n0m +\d+ kB +\d+ +sound\n {2}.*backups\/etcd-\S+\.db\n$/);
   });
 
   it('import says on a terminal what a dry run would write, and what a real run wrote', async () => {

@@ -45,11 +45,9 @@ async function problems(among: readonly ts.Node[]): Promise<string[]> {
 
 /** Help texts are exempt because they refer to no particular cluster, and so is the command builder itself. */
 const isExempt = (node: ts.Node): boolean =>
-  /^src\/(base\/advice\/(printed-command|printed-chain|render)|cli\/(connection\/globals|program\/go-commands|commands\/help\/topics)\.ts)/.test(
+  /^src\/(base\/advice\/(printed-command|printed-chain|render)|cli\/(connection\/globals|program\/(go-commands|help\/pages\/.*)|commands\/help\/topics)\.ts)/.test(
     pathOf(node),
-  ) ||
-  ts.findAncestor(node, (each) => ts.isPropertyAssignment(each) && /^(examples|long)$/.test(each.name.getText())) !==
-    undefined;
+  );
 
 const commandNames = [etcdctlTree, etcdutlTree].flatMap(({ children = [] }) => children.map(({ name }) => name));
 /** Matches a tool's name that is followed by a command, a flag or a value. */

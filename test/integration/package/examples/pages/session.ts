@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import { asShellJob, shellQuote } from '../../../../support/processes/run.ts';
+import { shellQuote } from '../../../../support/processes/run.ts';
 import { builtFile } from '../../standalone/file.ts';
 import type { Step } from './blocks.ts';
 
@@ -40,11 +40,12 @@ function scriptOf(steps: readonly Step[]): string {
   const lines = steps.map(({ command, shown }) => {
     // A step without expected output may contain several commands, and each of them must succeed.
     const onError = shown === undefined ? `trap 'failed=$?' ERR` : 'trap - ERR';
-    return `failed=; ${onError}; eval ${shellQuote(command)}\nprintf '${MARK}%s${MARK}' \${failed:-$?}`;
+    return `failed=; ${onError}; eval ${shellQuote(command)} <&3 3<&-\nprintf '${MARK}%s${MARK}' \${failed:-$?}`;
   });
   // The examples have to work under the semicolon of this common alias.
   const alias = "shopt -s expand_aliases; alias etcdctl='export ETCDCTL_API=3; etcdctl'";
-  const start = `trap : INT; printf '${MARK}0${MARK}'`;
+  // With job control, each command is a job, as in an interactive shell.
+  const start = `set -m; trap : INT; printf '${MARK}0${MARK}'`;
   return [alias, start, ...lines, 'kill $(jobs -p) 2>/dev/null; wait'].join('\n');
 }
 
@@ -55,7 +56,9 @@ export async function runSession(directory: string, flags: string, steps: readon
   const own = mkdtempSync(join(directory, 'session-'));
   for (const tool of ['etcdctl', 'etcdutl'] as const) symlinkSync(builtFile(tool), join(own, tool));
   writeFileSync(join(own, 'script'), scriptOf(steps));
-  const line = `stty cols ${COLUMNS} rows 40; exec etcdctl sandbox ${flags} -- ${asShellJob(`. ${shellQuote(join(own, 'script'))}`)}`;
+  // A shell that is given a file counts as a script, so this shell reads the steps from stdin. They get the terminal as 3.
+  const shell = `bash -c 'exec bash 3<&0 <"$0"' ${shellQuote(join(own, 'script'))}`;
+  const line = `stty cols ${COLUMNS} rows 40; exec etcdctl sandbox ${flags} -- ${shell}`;
   const terminal = spawn('script', ['-qec', line, '/dev/null'], {
     cwd: home,
     env: { PATH: `${own}:${process.env['PATH']}`, HOME: home, TMPDIR: own, LANG: 'C.UTF-8', TZ: 'UTC', TERM: 'xterm' },
