@@ -132,6 +132,11 @@ const FURTHER: readonly Case[] = [
     ),
     'choice',
   ],
+  [
+    'a member was wiped, and the removal of another member has cost the quorum',
+    onKubeadm({ kind: 'wipe', on: [1], starts: true }, { kind: 'remove', on: [3] }),
+    'choice',
+  ],
   ['the log of a member was deleted', onKubeadm({ kind: 'delete the log', on: [3], starts: true }), 'healthy'],
 ];
 

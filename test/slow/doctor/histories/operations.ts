@@ -169,13 +169,8 @@ type Kind = Operation['kind'];
 
 const KINDS = Object.keys(OPERATIONS) as Kind[];
 const STOPS: readonly Kind[] = ['stop', 'kill', 'kill directly after a write'];
-const NEED_A_QUORUM: readonly Kind[] = [
-  'remove',
-  'add',
-  'add again with the old data',
-  'compact',
-  'delete all keys and write them again',
-];
+const REMOVE: readonly Kind[] = ['remove', 'add', 'add again with the old data'];
+const NEED_A_QUORUM: readonly Kind[] = [...REMOVE, 'compact', 'delete all keys and write them again'];
 const EVERYDAY: readonly Kind[] = [...STOPS, ...NEED_A_QUORUM, 'wipe'];
 const FORCE: readonly Kind[] = ['force a new cluster', 'force a member that has missed the last write'];
 const ON_TWO_MEMBERS: readonly Kind[] = [
@@ -232,6 +227,7 @@ export function historyOf(seed: number): History {
 /** Applies a history, and notes the machines that it has disturbed. */
 export async function live(site: Site, history: History): Promise<void> {
   await site.begin();
+  const withoutData = new Set<Machine>();
   for (const { kind, on, afterPowerCut, starts } of history.operations) {
     const machines = on.map((number) => site.machines[number - 1]!);
     if (afterPowerCut) await kill(site, site.machines);
@@ -241,6 +237,10 @@ export async function live(site: Site, history: History): Promise<void> {
       : EVERYDAY.includes(kind);
     for (const machine of isHarmless ? [] : machines) site.disturbed.add(machine);
     for (const machine of starts ? machines : []) machine.start();
-    await site.write();
+    const hasQuorum = (await site.write()).length > 0;
+    for (const machine of LOSE_DATA.includes(kind) ? machines : []) withoutData.add(machine);
+    // The removal of a sound member can make the quorum depend on a member whose data was lost before.
+    if (REMOVE.includes(kind) && !hasQuorum)
+      for (const machine of withoutData.difference(new Set(machines))) site.disturbed.add(machine);
   }
 }
