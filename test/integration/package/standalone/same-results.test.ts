@@ -165,7 +165,8 @@ describe('both builds', () => {
     ...Object.entries(SAMPLES).map(
       ([line, files]) => `for file in ${Object.keys(files).join(' ')}; do ${line}; echo $?; done`,
     ),
-    ...new Set(examples.map(textOf)),
+    // bash cannot run the rest of PowerShell's pipe, and reports its two errors in any order.
+    ...new Set(examples.map((example) => textOf(example).replace(/ \| Out-String .*/, ''))),
   ])('both builds give the same result for: %s', async (line, context) => {
     const [standalone, node] = await Promise.all([resultOf(line, true), resultOf(line, false)]);
     context.expect(standalone).toEqual(node);
