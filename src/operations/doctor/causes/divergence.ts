@@ -73,7 +73,9 @@ const sameLog = (gap: Gap): Detection => ({
 });
 
 async function fromHashes(facts: Facts): Promise<Detections> {
-  const difference = (await memberHashes(facts))?.difference;
+  const { difference, missing = [] } = (await memberHashes(facts)) ?? {};
+  // A hash that has timed out may still show the member that differs, which is no reason to restore all members.
+  if (difference === undefined && missing.length > 0) return when(gapsForHash, 'same-log', sameLog)(facts);
   // Members that have compacted at different revisions have no hashes to compare, so asking again would not help.
   if (difference === undefined)
     return when(gapsForHash, 'same-log', (gap) => ({ ...sameLog(gap), fix: chooseSnapshot() }))(facts);

@@ -22,6 +22,12 @@ describeCause('data-differ', {
       hashed([7, 1n], [7, 1n], [8, 1n]),
       { ...fails(undefined, { revision: '500' }), check: 'hash' },
     ],
+    'a lower revision after the same log, and a hash that has timed out': [
+      withThird(up(3, oneRevisionBack), {
+        hashes: async () => [{ member: memberOf(3), error: 'context deadline exceeded' }],
+      }),
+      { ...fails('m3'), check: 'hash', fix: expect.stringContaining('remove no member yet') },
+    ],
     'a lower revision after the same log': [
       withThird(up(3, oneRevisionBack)),
       { ...fails('m3'), check: 'hash', fix: expect.stringContaining('help recovery') },
