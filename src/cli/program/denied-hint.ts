@@ -1,5 +1,6 @@
 /** Tells a user whose request for keys was denied which keys that user's roles allow. */
 import { Deadline, hint, printable } from '../../base/index.ts';
+import { listSome } from '../../base/text/list-some.ts';
 import { ClientError, failedWith } from '../../client/index.ts';
 import { type Grant, grantsOf } from '../../operations/keys/index.ts';
 import { withDetails } from '../errors/errors.ts';
@@ -20,7 +21,6 @@ export async function withAllowedKeys(context: Context, error: unknown, isWrite:
   const grants = (await reading().catch(() => [])).filter(({ mayRead, mayWrite }) => (isWrite ? mayWrite : mayRead));
   const names = [...new Set(grants.map(({ key, isPrefix }) => `the ${isPrefix ? 'prefix' : 'key'} ${printable(key)}`))];
   if (names.length === 0) return error;
-  const more = names.length > MAX_LISTED ? `, and ${names.length - MAX_LISTED} more` : '';
-  const fix = hint`give a key or a prefix that this user may ${isWrite ? 'write' : 'read'}: ${names.slice(0, MAX_LISTED).join(', ')}${more}`;
+  const fix = hint`give a key or a prefix that this user may ${isWrite ? 'write' : 'read'}: ${listSome(names, MAX_LISTED)}`;
   return withDetails(error, [...error.details, fix]);
 }

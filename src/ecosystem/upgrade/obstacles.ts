@@ -1,5 +1,6 @@
 /** Applies each upgrade rule to one member, and describes how to fix the obstacles found. */
 import { advice, compareReleases, etcdctl, shellWord } from '../../base/index.ts';
+import { listSome } from '../../base/text/list-some.ts';
 import { isUnread, type MemberFacts, type Obstacle, type StoredState, type UpgradeFacts } from './facts.ts';
 import { advisedRelease, advisedReleases, releaseFor } from './releases.ts';
 import { DEFAULT_MAX_LEARNERS, type RuleName, SKIPS_V2_CHECK, SKIPS_V2_MEMBER_REQUESTS, type Step } from './rules.ts';
@@ -11,8 +12,7 @@ type Found = Pick<Obstacle, 'level' | 'text' | 'fix'> | undefined;
 const MAX_LISTED = 20;
 const KEYS = '/1/';
 
-const listOf = (items: readonly string[]): string =>
-  items.slice(0, MAX_LISTED).join(', ') + (items.length > MAX_LISTED ? `, and ${items.length - MAX_LISTED} more` : '');
+const listOf = (items: readonly string[]): string => listSome(items, MAX_LISTED);
 
 /** With `--snapshot-count=1`, etcd takes a snapshot as soon as it has replayed its log. */
 function snapshotFix({ from }: Step, { advice }: Subject): string {

@@ -7,7 +7,7 @@ import { type Facts, voterStates } from './evidence/facts.ts';
 import { missingVoters } from './evidence/member-conditions.ts';
 import { isSameSubject, memberName } from './evidence/subject.ts';
 import { stepsOf, withCondition } from './fix.ts';
-import { listSome } from './lists.ts';
+import { listSome } from '../../base/text/list-some.ts';
 import type { Found } from './ranking.ts';
 import type { CheckName } from './report.ts';
 

@@ -1,7 +1,7 @@
 /** Joins the findings that several members or checks have in common, for text and tables. */
 import { groupBy } from '../../../base/collections/group-by.ts';
 import { printable } from '../../../base/index.ts';
-import { listSome } from '../../../operations/doctor/lists.ts';
+import { listSome } from '../../../base/text/list-some.ts';
 import {
   type DoctorReport,
   type Finding,

@@ -1,5 +1,6 @@
 /** Tells at which revision the history still has objects that a read does not find. */
 import { type Detail, hint, prefixRange, printable, utf8Encode, warning } from '../../../base/index.ts';
+import { listSome } from '../../../base/text/list-some.ts';
 import { type EncryptionConfig, parseRegistryKey } from '../../../ecosystem/kubernetes/index.ts';
 import {
   type DeletedObjects,
@@ -11,14 +12,12 @@ import {
 } from '../../../operations/objects/index.ts';
 import type { ObjectOptions, ObjectSource } from './object-source.ts';
 
-const MAX_LISTED = 10;
-
 function listOf({ objects }: DeletedObjects): string {
-  const names = objects.slice(0, MAX_LISTED).map(({ key, revision }) => {
+  const names = objects.map(({ key, revision }) => {
     const place = parseRegistryKey(key);
     return `${printable(place === undefined ? key : `${place.kind}/${place.name}`)} (last in revision ${revision})`;
   });
-  return names.join(', ') + (objects.length > MAX_LISTED ? `, and ${objects.length - MAX_LISTED} more` : '');
+  return listSome(names);
 }
 
 /** Returns a warning and a hint if a revision lacks objects that were deleted shortly before their namespace. */

@@ -6,7 +6,7 @@ import type { FindingCode } from '../codes.ts';
 import type { History } from '../evidence/histories.ts';
 import { type LoggedMember, type LoggedProblem, loggedProblems } from '../evidence/logged.ts';
 import { endTimeOf } from '../evidence/past-runs.ts';
-import { listSome } from '../lists.ts';
+import { listSome } from '../../../base/text/list-some.ts';
 import { atTime } from '../times.ts';
 import { thenStart } from './endings.ts';
 import { wordings } from './log-wording/index.ts';

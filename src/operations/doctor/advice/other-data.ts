@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { chain } from '../../../base/advice/printed-chain.ts';
 import { timeInName } from '../../../base/files/time-in-name.ts';
 import { etcdctl, etcdctlAt, formatSize, printable, shell, systemCommand } from '../../../base/index.ts';
+import { listSome } from '../../../base/text/list-some.ts';
 import { plural } from '../../../base/text/plural.ts';
 import { type LocalNode, type OtherStore, valueOf, wayToStore } from '../../../host/machine/facts/index.ts';
 import { supports } from '../../../protocol/wire/releases.ts';
@@ -16,11 +17,10 @@ import { newFileName, timeText } from '../times.ts';
 const MAX_NAMED_STORES = 3;
 
 export function storesText(stores: readonly OtherStore[]): string {
-  const named = stores
-    .slice(0, MAX_NAMED_STORES)
-    .map(({ path, bytes, changedAt }) => `${printable(path)} (${formatSize(bytes)}, written ${timeText(changedAt)})`);
-  const more = stores.length > named.length ? ` and ${stores.length - named.length} more` : '';
-  return `${named.join(', ')}${more} ${plural(stores.length, 'has', 'have')} a member's data`;
+  const named = stores.map(
+    ({ path, bytes, changedAt }) => `${printable(path)} (${formatSize(bytes)}, written ${timeText(changedAt)})`,
+  );
+  return `${listSome(named, MAX_NAMED_STORES)} ${plural(stores.length, 'has', 'have')} a member's data`;
 }
 
 export const mountStep = ({ container }: LocalNode, folder: string, path: string): string =>

@@ -15,7 +15,8 @@ import { type Gap, LAG_LIMITS, lags, revisionGaps, revisionOf } from '../evidenc
 import { isSameSubject, memberName } from '../evidence/subject.ts';
 import { isLocalhost } from '../evidence/urls.ts';
 import { bare, type Fix, inline, onHost, phrase } from '../fix.ts';
-import { filterAsync, listSome } from '../lists.ts';
+import { listSome } from '../../../base/text/list-some.ts';
+import { filterAsync } from '../lists.ts';
 
 const saveEach = (): Fix =>
   phrase`save a snapshot of each member with ${inline(etcdctl`snapshot save FILE --only-endpoints=URL`)}`;

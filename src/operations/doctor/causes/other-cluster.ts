@@ -21,7 +21,7 @@ import { endpointsOf } from '../evidence/node/situation.ts';
 import { sideOf } from '../evidence/risk.ts';
 import { type SilentCondition, silentConditions } from '../evidence/silent-cluster.ts';
 import { haveSameItems } from '../evidence/urls.ts';
-import { listSome } from '../lists.ts';
+import { listSome } from '../../../base/text/list-some.ts';
 import { bare, type Fix, orRecover, phrase } from '../fix.ts';
 
 const peerUrls = (members: readonly Member[] = []): string[] => members.flatMap(({ peerURLs }) => peerURLs);

@@ -1,6 +1,6 @@
 /** The rows with the findings: what stops clients now, then what may stop them soon, and standing advice last. */
 import { groupBy } from '../../../../base/collections/group-by.ts';
-import { listSome } from '../../../../operations/doctor/lists.ts';
+import { listSome } from '../../../../base/text/list-some.ts';
 import type { DoctorReport, FixLine, MemberEvidence } from '../../../../operations/doctor/report.ts';
 import { levelOf } from '../groups.ts';
 import { linesOfFix, withLead } from './fix-lines.ts';

@@ -1,7 +1,7 @@
 /** The first line of the screen, which says what the findings mean for clients. */
 import { counted } from '../../../../base/text/plural.ts';
 import { majorityOf } from '../../../../operations/cluster/index.ts';
-import { listSome } from '../../../../operations/doctor/lists.ts';
+import { listSome } from '../../../../base/text/list-some.ts';
 import {
   type DoctorReport,
   type Finding,

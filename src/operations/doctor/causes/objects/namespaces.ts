@@ -18,7 +18,7 @@ import { counted } from '../../../../base/text/plural.ts';
 import { isTerminating, nameOf, objectsAt, textAt, textsAt } from '../../../../ecosystem/kubernetes/index.ts';
 import type { Detection } from '../../cause.ts';
 import type { Leftover, Survey } from '../../evidence/objects.ts';
-import { listSome, MAX_NAMED } from '../../lists.ts';
+import { listSome, MAX_NAMED } from '../../../../base/text/list-some.ts';
 import { type Fix, phrase } from '../../fix.ts';
 
 /** Even a healthy deletion can take minutes, for example while a cloud provider removes a load balancer. */

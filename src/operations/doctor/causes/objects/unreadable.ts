@@ -7,7 +7,7 @@ import { commandLine } from './namespaces.ts';
 import { isCompacted } from '../../../../client/pages/pages.ts';
 import type { Detection } from '../../cause.ts';
 import type { Survey, Suspect } from '../../evidence/objects.ts';
-import { listSome, MAX_NAMED } from '../../lists.ts';
+import { listSome, MAX_NAMED } from '../../../../base/text/list-some.ts';
 import type { Values } from '../../report.ts';
 import { bare, type Fix, inline, phrase } from '../../fix.ts';
 
