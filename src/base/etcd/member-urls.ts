@@ -35,3 +35,6 @@ export const namesHost = (url: string): boolean => !isLoopback(hostOf(url)) && !
 
 /** Whether a peer URL is the placeholder of an embedded member, which has no peer port. Its domain never resolves. */
 export const isPlaceholder = (url: string): boolean => hostOf(url).endsWith('.invalid');
+
+export const peerUrlsOf = (members: readonly { readonly peerURLs: readonly string[] }[] = []): string[] =>
+  members.flatMap(({ peerURLs }) => peerURLs);

@@ -5,7 +5,7 @@
 export type { HistoryOptions, KeyHistory } from './collector.ts';
 export { type Containment, measureContainment } from './containment.ts';
 export { decideSettingAside, decideStart, type RiskEvidence, whyNotCompared } from './decide-risk.ts';
-export { hasFormed, hasStarted, standingOf } from './standing.ts';
+export { awaitsRestore, hasFormed, hasStarted, standingOf } from './standing.ts';
 export { extendHistory, readHistory } from './from-cluster.ts';
 export { readSnapshotHistory } from './from-snapshot.ts';
 export { watchRoute } from './watch-route.ts';

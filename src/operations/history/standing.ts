@@ -35,6 +35,13 @@ export const hasStarted = ({ clientURLs }: Member): boolean => clientURLs.length
 /** Whether any member has ever been part of a quorum. Otherwise the cluster has accepted no write. */
 export const hasFormed = ({ members }: { readonly members: readonly Member[] }): boolean => members.some(hasStarted);
 
+/**
+ * Whether a restore has made the member's entry, and the restored members have had no quorum since. Such a cluster has no
+ * version yet, so etcd refuses to join it. A member that was added also lacks a name, but adding it took a quorum.
+ */
+export const awaitsRestore = (cluster: { readonly members: readonly Member[] }, entry: Member | undefined): boolean =>
+  entry?.name === '' && !hasFormed(cluster);
+
 export function standingOf({ stored, storedList, other, entry }: Views): Standing {
   const files = stored?.kind === 'member' ? stored : undefined;
   const { members = [], lastIndex = 0n, removedIds = [] } = storedList ?? {};

@@ -16,7 +16,7 @@ import type { Member } from '../../../protocol/wire/index.ts';
 import { memberName as printableName } from '../../cluster/index.ts';
 import { answeringStates, type Facts } from '../evidence/facts.ts';
 import { type ListAccess } from '../evidence/list-change.ts';
-import { hasFormed, hasStarted } from '../../history/index.ts';
+import { awaitsRestore, hasFormed, hasStarted } from '../../history/index.ts';
 import type { MemberCondition } from '../evidence/member-conditions.ts';
 import { localSubject } from '../evidence/node/identity.ts';
 import { localHistory } from '../evidence/node/history.ts';
@@ -236,6 +236,8 @@ export function startJoining(
   const hidden = hiddenFrom(ownUrls, others);
   if (hidden !== undefined)
     return phrase`it cannot join while the member list has ${printableName(hidden)} at localhost. On that member's host, run: ${bare(etcdctlAt({})`doctor --local`)}`;
+  if (awaitsRestore({ members }, entry))
+    return orRecover('restore the same snapshot here as on the other members, which have not had a quorum yet');
   const present = valueOf(settings, 'name') ?? 'NAME';
   const isTaken = (name: string): boolean => others.some((member) => member.name === name);
   let name = present;

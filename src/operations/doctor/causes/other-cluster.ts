@@ -1,6 +1,7 @@
 /** Members that belong to another cluster than the other members. etcd logs "cluster ID mismatch". */
 import { etcdctl } from '../../../base/index.ts';
 import { formatId } from '../../../base/etcd/member-ids.ts';
+import { peerUrlsOf } from '../../../base/etcd/member-urls.ts';
 import { plural } from '../../../base/text/plural.ts';
 import { wayBack } from '../../../ecosystem/distributions/index.ts';
 import { type ClusterList, initialCluster } from '../../../host/machine/facts/index.ts';
@@ -24,13 +25,11 @@ import { haveSameItems } from '../evidence/urls.ts';
 import { listSome } from '../../../base/text/list-some.ts';
 import { bare, type Fix, orRecover, phrase } from '../fix.ts';
 
-const peerUrls = (members: readonly Member[] = []): string[] => members.flatMap(({ peerURLs }) => peerURLs);
-
 async function fromEndpoints(facts: Facts): Promise<Detections> {
   const groups = await facts.clusters();
   if (groups.length < 2) return false;
   const haveOneId = new Set(groups.map(([view]) => clusterIdOf(view))).size === 1;
-  const [first = [], ...rest] = groups.map(([view]) => peerUrls(view.members));
+  const [first = [], ...rest] = groups.map(([view]) => peerUrlsOf(view.members));
   const mayBeRestore = !haveOneId && first.length > 1 && rest.every((urls) => haveSameItems(urls, first));
   const cause = haveOneId
     ? 'Their cluster IDs are equal, which happens after --force-new-cluster, or after a restore or a first start without the cluster membership flags'
@@ -85,7 +84,7 @@ const mayBeRestoring = ({ name }: Member, other: ClusterList, listed: readonly M
 
 /** Describes `member`, which is in the member list `listed`, but runs in the cluster `other`. */
 function otherClusterText(other: ClusterList, listed: readonly Member[], member: Member): string {
-  const started = haveSameItems(peerUrls(other.members), peerUrls(listed))
+  const started = haveSameItems(peerUrlsOf(other.members), peerUrlsOf(listed))
     ? 'was started with --initial-cluster-state=new and without data, so it created that cluster'
     : "was started with that cluster's data directory, or without data and with another --initial-cluster";
   const cause = mayBeRestoring(member, other, listed)
@@ -131,7 +130,7 @@ async function withoutClients(
   const { url, cluster, peer, theirs } = found;
   const listed = theirs.members.find(({ peerURLs }) => peerURLs.includes(url));
   // A member announces its client URLs once it has been part of a quorum.
-  if (!theirs.members.some(hasStarted))
+  if (!hasFormed(theirs))
     return {
       text: `waits for its peers, but ${memberName(peer)} ${otherClusterText(theirs, cluster.members, peer)}`,
       fix: unlessRestoring(

@@ -8,7 +8,7 @@ import { flatMapAsync } from '../lists.ts';
 import { answeringStates, classified, type Facts } from './facts.ts';
 import type { MemberMetrics } from './metrics.ts';
 import { isLocalhost, usualPeerUrls, withBothSchemes, withOtherScheme } from './urls.ts';
-import { addressOf, hostOf, isPlaceholder } from '../../../base/etcd/member-urls.ts';
+import { addressOf, hostOf, isPlaceholder, peerUrlsOf } from '../../../base/etcd/member-urls.ts';
 
 /** The kinds of answer, the most informative first. */
 const KINDS: readonly PeerAnswer['kind'][] = ['etcd', 'locked', 'hangs', 'other-service', 'unknown', 'closed'];
@@ -91,7 +91,7 @@ function isDialledByOthers({ ID }: Member, all: readonly MemberMetrics[]): boole
 /** Looks for the member's peer port on the hosts at which it serves clients. */
 async function actualPeerUrl(facts: Facts, { member, endpoint }: AnsweringMember): Promise<string | undefined> {
   const listedPorts = member.peerURLs.flatMap((url) => addressOf(url)?.port ?? []);
-  const taken = facts.members.flatMap(({ peerURLs }) => peerURLs);
+  const taken = peerUrlsOf(facts.members);
   const candidates = [...member.clientURLs, endpoint].flatMap((url) => {
     const host = hostOf(url);
     const isOwnHost = member.peerURLs.map(hostOf).includes(host);

@@ -7,7 +7,7 @@ import { isDenied, isFromLearner, majorityOf } from '../../cluster/index.ts';
 import { filterAsync, flatMapAsync } from '../lists.ts';
 import { derived, type Facts } from './facts.ts';
 import { isUnanswered } from './metrics.ts';
-import { hasStarted } from '../../history/index.ts';
+import { hasFormed } from '../../history/index.ts';
 import { type OtherCluster, otherCluster } from './node/situation.ts';
 import { type AnswerAt, askPeerUrls, showsRunningMember } from './peers.ts';
 import type { Subject } from './subject.ts';
@@ -78,8 +78,7 @@ async function classify(facts: Facts, found: Running, gauges: ReadonlyMap<string
   );
   for (const { member: peer, answer: theirs } of peers) {
     if (theirs.kind !== 'etcd' || theirs.clusterId === clusterId) continue;
-    const hasFormed = [...members, ...theirs.members].some(hasStarted);
-    const kind = hasFormed ? 'ids-differ' : 'never-formed';
+    const kind = [cluster, theirs].some(hasFormed) ? 'ids-differ' : 'never-formed';
     return { ...found, kind, subject, peer, theirs: await withAttendance(facts, theirs) };
   }
   const converted = members.find(({ peerURLs }) => self === undefined && peerURLs.includes(withOtherScheme(url)));

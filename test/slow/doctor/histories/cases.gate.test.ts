@@ -137,6 +137,11 @@ const FURTHER: readonly Case[] = [
     onKubeadm({ kind: 'wipe', on: [1], starts: true }, { kind: 'remove', on: [3] }),
     'choice',
   ],
+  [
+    'a single restored member runs, and the other members were wiped',
+    onKubeadm({ kind: 'restore with the old IDs', on: [2, 3] }, { kind: 'wipe', on: [1, 2] }),
+    'choice',
+  ],
   ['the log of a member was deleted', onKubeadm({ kind: 'delete the log', on: [3], starts: true }), 'healthy'],
 ];
 

@@ -85,6 +85,7 @@ const STOP = /\bstop etcd (with|by moving)/;
 const START =
   /\b(start etcd with `|let the kubelet start|move (the|its) manifest back|find out what kills etcd|wait for its next start)/;
 const RESTART = /\brestart etcd (with|by moving)/;
+const LOOP_ENDS = /The loop counts as over once etcd has run for (\d+) seconds/;
 const CHANGE = /^(mv |etcdctl member (add|replace|update) )/;
 
 /** The part of a fix that applies. The operator knows that no restore is under way, and that the disks are mounted. */
@@ -135,6 +136,7 @@ export async function follow(site: Site, screen: Screen): Promise<string | undef
   machine.host.flags = { ...machine.host.flags, ...editsIn(steps) };
   if (START.test(steps) || RESTART.test(steps) || replacement) machine.start();
   await site.serving();
+  await sleep(1000 * Number(LOOP_ENDS.exec(steps)?.[1] ?? 0));
   if (replacement === undefined) return undefined;
   if (!machine.isRunning) replacement.io.interrupt('SIGINT');
   return (await replacement.ended) === 0 ? undefined : replacement.io.err();

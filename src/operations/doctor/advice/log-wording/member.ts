@@ -179,8 +179,9 @@ export const memberWordings = {
     fix: 'install the release that the line names as the target. Cancelling the downgrade does not let this member start, because its own data has recorded the downgrade',
   }),
   'cluster-of-other-release': () => ({
-    says: 'its release is too far from the release of the cluster that it wants to join',
-    fix: 'install the release that the other members run',
+    says: 'its release is too far from the release of the cluster that it wants to join, or that cluster has never had a quorum',
+    fix: 'install the release that the other members run. If it has that release, the other members need a quorum first',
+    coveredBy: ['data-lost'],
   }),
   'v2-data': () => ({
     says: 'its data still has keys of the v2 API, which this release refuses',

@@ -1,6 +1,6 @@
 /** Decides why a member does not join, by comparing its data directory, its configured flags and the member list. */
 import type { Member } from '../../../../protocol/wire/index.ts';
-import { hasStarted, standingOf } from '../../../history/index.ts';
+import { awaitsRestore, hasStarted, standingOf } from '../../../history/index.ts';
 import { classified, type Facts } from '../facts.ts';
 import { histories } from '../histories.ts';
 import { haveSameItems, isLocalhost } from '../urls.ts';
@@ -131,7 +131,7 @@ async function withoutData(situation: Situation, facts: Facts): Promise<Membersh
   const entry = claimedEntry(situation.peerUrls, other.members);
   if (entry === undefined) return [{ kind: 'not-added', other, entry }];
   // etcd would join with a database that has lost its log, and skip as many entries as that database has applied.
-  if (hasStarted(entry) || (await localHistory(facts)).answer !== 'no-data')
+  if (hasStarted(entry) || awaitsRestore(other, entry) || (await localHistory(facts)).answer !== 'no-data')
     return [{ kind: 'data-lost', other, entry }];
   // Only a member that was added later has no name in the member list. A founding member has its name from the
   // beginning, and may correctly start late with `--initial-cluster-state=new`.

@@ -23,7 +23,7 @@ import {
   type UnreadData,
   withAliases,
 } from '../../../../host/machine/facts/index.ts';
-import { hostOf } from '../../../../base/etcd/member-urls.ts';
+import { hostOf, peerUrlsOf } from '../../../../base/etcd/member-urls.ts';
 import { rivalsOfFailedUnit } from './ports.ts';
 
 /** The cluster as the other members know it. */
@@ -94,7 +94,7 @@ async function surveyNode(facts: Facts, node: LocalNode): Promise<Situation> {
     (url) => !lostPeerUrls.includes(url) || !isOfOtherMember(settings, url),
   );
   const [states, rivals] = await Promise.all([facts.states(), rivalsOfFailedUnit(facts)]);
-  const advertised = await withAliases(node, flagged, [...urlsOf(members), ...initialUrls(settings)]);
+  const advertised = await withAliases(node, flagged, [...peerUrlsOf(members), ...initialUrls(settings)]);
   const self = { node, stored, advertised };
   const isDisplaced = rivals.some(({ process }) => !process?.isMember);
   const answering = isDisplaced ? [] : states.filter(isAnswering);
@@ -107,7 +107,7 @@ async function surveyNode(facts: Facts, node: LocalNode): Promise<Situation> {
   const known = own?.cluster.members ?? storedList?.members ?? [];
   const ownId = own?.member.ID ?? (stored?.kind === 'member' ? stored.memberId : undefined);
   const ownUrls = [...advertised, ...(known.find(({ ID }) => ID === ownId)?.peerURLs ?? [])];
-  const named = [...initialUrls(settings), ...urlsOf(known)];
+  const named = [...initialUrls(settings), ...peerUrlsOf(known)];
   // If the member already shares a leader with other members, do not contact the peers in its --initial-cluster,
   // because that flag may be years old.
   const isSettled = own !== undefined && followsLeader(own) && known.length > 1;
@@ -125,7 +125,7 @@ async function surveyNode(facts: Facts, node: LocalNode): Promise<Situation> {
     node,
     now,
     settings,
-    peerUrls: await withAliases(node, advertised, urlsOf(other?.members ?? [])),
+    peerUrls: await withAliases(node, advertised, peerUrlsOf(other?.members)),
     lostPeerUrls,
     stored,
     storedList,
@@ -139,7 +139,6 @@ async function surveyNode(facts: Facts, node: LocalNode): Promise<Situation> {
   };
 }
 
-const urlsOf = (members: readonly Member[]): string[] => members.flatMap(({ peerURLs }) => peerURLs);
 const initialUrls = (settings: MemberSettings): string[] => initialCluster(settings).map(({ url }) => url);
 
 function lostPeerUrlsOf(settings: MemberSettings, { network }: LocalNode): Promise<string[]> {
@@ -183,7 +182,7 @@ async function askPeers(node: LocalNode, urls: readonly string[], ownUrls: reado
   // Do not follow the peer URLs in a list that has a single member. Such a list may use localhost, which from here
   // would lead to this node instead of that member's host.
   const lists = first.map(({ list }) => list.members).filter((members) => members.length > 1);
-  const second = await round(lists.flat().flatMap(({ peerURLs }) => peerURLs));
+  const second = await round(peerUrlsOf(lists.flat()));
   return { asked: [...asked], failures, accounts: [...first, ...second] };
 }
 

@@ -24,6 +24,8 @@ const added = peersList([memberOf(1, { name: '', clientURLs: [] }), ...others]);
 const founding = peersList([memberOf(1, { clientURLs: [] }), ...others]);
 /** The member list after a host with another address has taken the name m1. */
 const succeeded = peersList([memberOf(9, { name: 'm1' }), ...others]);
+/** The member list of restored members that have had no quorum yet. */
+const restored = peersList(three.map((member) => ({ ...member, name: '', clientURLs: [] })));
 const existing = (flags: Flags = {}) => settingsOf({ 'initial-cluster-state': 'existing', ...flags });
 
 const logOf = (clusterId: bigint, changes: { isRemoved?: boolean; isBlank?: boolean; lastIndex?: bigint }) =>
@@ -80,6 +82,15 @@ describeCause('data-lost', {
       }),
       { ...fails('m1'), fix: expect.stringContaining('member replace 1 ') },
     ],
+    ...Object.fromEntries(
+      Object.entries({ new: settingsOf(), existing: existing() }).map(([state, settings]) => [
+        `an empty directory with the state ${state}, beside restored members that have had no quorum`,
+        [
+          stoppedNode({ data: emptyData, settings, ...restored }),
+          { ...fails('m1'), fix: expect.stringContaining('restore the same snapshot here as on the other members') },
+        ],
+      ]),
+    ),
     'a new log of a member that has run before': [stoppedNode({ data: logOf(0n, { isBlank: true }) }), fails('m1')],
     'a file of the log that was deleted while etcd ran': [
       servingNode({ data: dataOf(0n, { missingLogFiles: () => ['0-0.wal'] }) }),
