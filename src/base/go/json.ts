@@ -1,4 +1,7 @@
 import { assert } from '../assert.ts';
+import { rememberingNames } from '../text/remembered-names.ts';
+import { Sign } from '../text/signs.ts';
+import { TextBuilder } from '../text/text-builder.ts';
 import { forEachRune, utf8DecodeStrict, utf8DecodeValid } from '../text/utf8.ts';
 
 /** The values that {@link formatJson} accepts: bigint for integers of any size, Uint8Array for base64. */
@@ -31,9 +34,8 @@ export function quoteJson(value: string | Uint8Array): string {
 }
 
 function escapeText(text: string): string {
-  if (/^[ !#-%'-;=?-[\]-~]*$/.test(text)) return text;
-  const wellFormed = text.replace(/\p{Surrogate}/gu, '\ufffd');
-  const inner = JSON.stringify(wellFormed).slice(1, -1);
+  if (!/[^ !#-%'-;=?-[\]-~]/.test(text)) return text;
+  const inner = JSON.stringify(text.toWellFormed()).slice(1, -1);
   return inner.replace(/[<>&\u2028\u2029]/g, (character) => escapes[character] ?? character);
 }
 
@@ -54,25 +56,54 @@ function escapeInvalidUtf8(bytes: Uint8Array): string {
  * and bytes become base64.
  */
 export function formatJson(value: JsonInput): string {
-  if (value === null || typeof value === 'boolean' || typeof value === 'bigint') return String(value);
-  if (typeof value === 'number') {
-    assert(Number.isFinite(value), `JSON has no number ${value}`);
-    return Object.is(value, -0) ? '-0' : String(value);
+  return TextBuilder.build((json) => addValue(json, value));
+}
+
+function addValue(json: TextBuilder, value: JsonInput): void {
+  if (typeof value === 'string') addQuoted(json, escapeText(value));
+  else if (typeof value === 'number') json.add(numberText(value));
+  else if (typeof value !== 'object' || value === null) json.add(String(value));
+  else if (isList(value)) addList(json, value);
+  else if (value instanceof Uint8Array) addQuoted(json, value.toBase64());
+  else addObject(json, value);
+}
+
+function addQuoted(json: TextBuilder, escaped: string): void {
+  json.addSign(Sign.Quote);
+  json.add(escaped);
+  json.addSign(Sign.Quote);
+}
+
+function numberText(value: number): string {
+  assert(Number.isFinite(value), `JSON has no number ${value}`);
+  return Object.is(value, -0) ? '-0' : String(value);
+}
+
+function addList(json: TextBuilder, items: readonly JsonInput[]): void {
+  json.addSign(Sign.OpenBracket);
+  let isFirst = true;
+  for (const item of items) {
+    if (!isFirst) json.addSign(Sign.Comma);
+    isFirst = false;
+    addValue(json, item);
   }
-  if (typeof value === 'string') return quoteJson(value);
-  if (value instanceof Uint8Array) {
-    return `"${value.toBase64()}"`;
+  json.addSign(Sign.CloseBracket);
+}
+
+const labelOf = rememberingNames((name) => `${quoteJson(name)}:`);
+
+function addObject(json: TextBuilder, members: { readonly [name: string]: JsonInput | undefined }): void {
+  json.addSign(Sign.OpenBrace);
+  let isFirst = true;
+  for (const name of Object.keys(members)) {
+    const member = members[name];
+    if (member === undefined) continue;
+    if (!isFirst) json.addSign(Sign.Comma);
+    isFirst = false;
+    json.add(labelOf(name));
+    addValue(json, member);
   }
-  let members = '';
-  if (isList(value)) {
-    // `join` would copy the text of an item once for each list around it.
-    for (const item of value) members += `${members === '' ? '' : ','}${formatJson(item)}`;
-    return `[${members}]`;
-  }
-  for (const [name, member] of Object.entries(value)) {
-    if (member !== undefined) members += `${members === '' ? '' : ','}${quoteJson(name)}:${formatJson(member)}`;
-  }
-  return `{${members}}`;
+  json.addSign(Sign.CloseBrace);
 }
 
 /** Array.isArray does not narrow a readonly array. */

@@ -1,4 +1,5 @@
 import { closingQuote } from './closing-quote.ts';
+import { Sign } from './signs.ts';
 import { TextError } from './text-error.ts';
 
 /**
@@ -10,8 +11,6 @@ export type JsonValue = null | boolean | number | bigint | string | JsonValue[] 
 export interface JsonObject {
   [name: string]: JsonValue;
 }
-
-const [SPACE, QUOTE, BACKSLASH] = [0x20, 0x22, 0x5c];
 
 const MAX_DEPTH = 500;
 /** The time to convert an integer can grow with the square of its length. */
@@ -49,10 +48,10 @@ class JsonParser {
 
   value(depth: number): JsonValue {
     if (depth > MAX_DEPTH) throw new JsonLimitError(`the value is nested deeper than ${MAX_DEPTH} levels`);
-    this.#skipSpace();
-    if (this.#text[this.#at] === '"') return this.#string('a value is missing');
-    if (this.#takeSign('{')) return this.#object(depth);
-    if (this.#takeSign('[')) return this.#array(depth);
+    const first = this.#peek();
+    if (first === Sign.Quote) return this.#string('a value is missing');
+    if (first === Sign.OpenBrace) return this.#object(depth);
+    if (first === Sign.OpenBracket) return this.#array(depth);
     const word = this.#take(/true|false|null/y);
     if (word !== undefined) return word === 'null' ? null : word === 'true';
     const number = this.#take(/-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y);
@@ -61,60 +60,66 @@ class JsonParser {
   }
 
   end(): void {
-    this.#skipSpace();
+    this.#peek();
     if (this.#at < this.#text.length) throw this.#fault('unexpected text after the value');
   }
 
   #object(depth: number): JsonObject {
+    this.#at++;
     const object: JsonObject = Object.create(null);
-    if (this.#takeSign('}')) return object;
+    if (this.#takeSign(Sign.CloseBrace)) return object;
     for (;;) {
-      this.#skipSpace();
+      this.#peek();
       const name = this.#string('a name is missing');
-      if (!this.#takeSign(':')) throw this.#fault('a colon is missing');
+      if (!this.#takeSign(Sign.Colon)) throw this.#fault('a colon is missing');
       object[name] = this.value(depth + 1);
-      if (this.#takeSign('}')) return object;
-      if (!this.#takeSign(',')) throw this.#fault('a comma or } is missing');
+      if (this.#takeSign(Sign.CloseBrace)) return object;
+      if (!this.#takeSign(Sign.Comma)) throw this.#fault('a comma or } is missing');
     }
   }
 
   #array(depth: number): JsonValue[] {
+    this.#at++;
     const items: JsonValue[] = [];
-    if (this.#takeSign(']')) return items;
+    if (this.#takeSign(Sign.CloseBracket)) return items;
     for (;;) {
       items.push(this.value(depth + 1));
-      if (this.#takeSign(']')) return items;
-      if (!this.#takeSign(',')) throw this.#fault('a comma or ] is missing');
+      if (this.#takeSign(Sign.CloseBracket)) return items;
+      if (!this.#takeSign(Sign.Comma)) throw this.#fault('a comma or ] is missing');
     }
   }
 
   #string(ifAbsent: string): string {
+    const text = this.#text;
     const start = this.#at;
-    if (this.#text[start] !== '"') throw this.#fault(ifAbsent);
+    if (text.charCodeAt(start) !== Sign.Quote) throw this.#fault(ifAbsent);
     // Most strings are short and have no escapes.
-    for (let at = start + 1, code; (code = this.#text.charCodeAt(at)) >= SPACE && code !== BACKSLASH; at++) {
-      if (code !== QUOTE) continue;
+    for (let at = start + 1, code; (code = text.charCodeAt(at)) >= Sign.Space && code !== Sign.Backslash; at++) {
+      if (code !== Sign.Quote) continue;
       this.#at = at + 1;
-      return this.#text.slice(start + 1, at);
+      return text.slice(start + 1, at);
     }
-    this.#at = closingQuote(this.#text, start + 1) + 1;
+    this.#at = closingQuote(text, start + 1) + 1;
     try {
-      return String(JSON.parse(this.#text.slice(start, this.#at)));
+      return String(JSON.parse(text.slice(start, this.#at)));
     } catch {
       this.#at = start;
       throw this.#fault('the string is not closed or has a bad character');
     }
   }
 
-  #skipSpace(): void {
-    if (this.#text.charCodeAt(this.#at) <= SPACE) this.#take(/[ \t\r\n]*/y);
+  /** Skips white space, and returns the code of the next character. */
+  #peek(): number {
+    const code = this.#text.charCodeAt(this.#at);
+    if (code > Sign.Space) return code;
+    this.#take(/[ \t\r\n]*/y);
+    return this.#text.charCodeAt(this.#at);
   }
 
   /** Consumes a sign and the white space before it. Consumes nothing if something else follows. */
-  #takeSign(sign: string): boolean {
+  #takeSign(sign: Sign): boolean {
     const start = this.#at;
-    this.#skipSpace();
-    const isThere = this.#text[this.#at] === sign;
+    const isThere = this.#peek() === sign;
     this.#at = isThere ? this.#at + 1 : start;
     return isThere;
   }
@@ -123,7 +128,7 @@ class JsonParser {
   #take(pattern: RegExp): string | undefined {
     pattern.lastIndex = this.#at;
     const match = pattern.exec(this.#text)?.[0];
-    if (match !== undefined) this.#at = pattern.lastIndex;
+    if (match !== undefined) this.#at += match.length;
     return match;
   }
 

@@ -1,4 +1,7 @@
 import { formatJson, type JsonInput } from '../../../base/go/json.ts';
+import { rememberingNames } from '../../../base/text/remembered-names.ts';
+import { Sign } from '../../../base/text/signs.ts';
+import { TextBuilder } from '../../../base/text/text-builder.ts';
 import { readsAsOtherType } from '../yaml-quoting.ts';
 
 /**
@@ -6,7 +9,7 @@ import { readsAsOtherType } from '../yaml-quoting.ts';
  * blocks. js-yaml is ten times slower, which matters for a hundred thousand objects.
  */
 export function yamlText(value: JsonInput): string {
-  return isBlock(value) ? block(value, '') : `${scalar(value, '')}\n`;
+  return isBlock(value) ? TextBuilder.build((yaml) => addBlock(yaml, value, 0)) : `${scalar(value, 0)}\n`;
 }
 
 /** Without a question mark before it, a key of YAML may have at most 1024 characters. */
@@ -20,7 +23,7 @@ const MAX_SIMPLE_KEY = 1000;
 export function yamlEntry(key: string, value: string, isLast = false): string {
   const name = /^[\w./-]+$/.test(key) && isPlain(key) ? key : quoted(key);
   const needsQuotes = value.includes('\n') ? isLast && value.endsWith('\n\n') : value.endsWith(',') || !isPlain(value);
-  const text = needsQuotes ? plainlyQuoted(value) : stringText(value, '');
+  const text = needsQuotes ? plainlyQuoted(value) : stringText(value, 0);
   return `${name.length > MAX_SIMPLE_KEY ? `? ${name}\n` : name}: ${text}\n`;
 }
 
@@ -43,40 +46,48 @@ function isBlock(value: JsonInput | undefined): value is Collection {
 /** Deeper values are written as JSON. Each line repeats the indentation, so a megabyte could become a gigabyte. */
 const MAX_INDENT = 100;
 
-/** @param firstIndent is empty if the first line continues after the dash of a list's item */
-function block(value: Collection, indent: string, firstIndent = indent): string {
-  if (indent.length >= MAX_INDENT) return `${firstIndent}${escaped(formatJson(value))}\n`;
-  const deeper = `${indent}  `;
-  let text = '';
+/**
+ * @param indent the number of spaces before each line
+ * @param firstIndent is 0 if the first line continues after the dash of a list's item
+ */
+function addBlock(yaml: TextBuilder, value: Collection, indent: number, firstIndent = indent): void {
+  if (indent >= MAX_INDENT) return yaml.add(`${' '.repeat(firstIndent)}${escaped(formatJson(value))}\n`);
+  let nextIndent = firstIndent;
   if (isList(value)) {
     for (const item of value) {
-      text += `${text === '' ? firstIndent : indent}- ${isBlock(item) ? block(item, deeper, '') : `${scalar(item, indent)}\n`}`;
+      yaml.addSpaces(nextIndent);
+      nextIndent = indent;
+      yaml.add('- ');
+      if (isBlock(item)) addBlock(yaml, item, indent + 2, 0);
+      else addScalarLine(yaml, item, indent);
     }
-    return text;
+    return;
   }
   for (const name of Object.keys(value)) {
     const member = value[name];
     if (member === undefined) continue;
-    text += `${text === '' ? firstIndent : indent}${nameText(name)}:`;
-    text += isBlock(member) ? `\n${block(member, isList(member) ? indent : deeper)}` : ` ${scalar(member, indent)}\n`;
+    yaml.addSpaces(nextIndent);
+    nextIndent = indent;
+    yaml.add(labelOf(name));
+    if (isBlock(member)) {
+      yaml.addSign(Sign.Newline);
+      addBlock(yaml, member, isList(member) ? indent : indent + 2);
+    } else {
+      yaml.addSign(Sign.Space);
+      addScalarLine(yaml, member, indent);
+    }
   }
-  return text;
 }
 
-/** The few names of fields appear in every object. */
-const nameTexts = new Map<string, string>();
-const MAX_KNOWN_NAMES = 2000;
-
-function nameText(name: string): string {
-  const known = nameTexts.get(name);
-  if (known !== undefined) return known;
-  const text = isPlain(name) ? name : quoted(name);
-  if (nameTexts.size < MAX_KNOWN_NAMES) nameTexts.set(name, text);
-  return text;
+function addScalarLine(yaml: TextBuilder, value: JsonInput, indent: number): void {
+  yaml.add(scalar(value, indent));
+  yaml.addSign(Sign.Newline);
 }
+
+const labelOf = rememberingNames((name) => `${isPlain(name) ? name : quoted(name)}:`);
 
 /** @param indent the indentation of the line on which the value begins */
-function scalar(value: JsonInput, indent: string): string {
+function scalar(value: JsonInput, indent: number): string {
   if (typeof value === 'string') return stringText(value, indent);
   if (value instanceof YamlBinary) return `!!binary ${value.toBase64()}`;
   if (value instanceof Uint8Array) return stringText(value.toBase64(), indent);
@@ -84,13 +95,14 @@ function scalar(value: JsonInput, indent: string): string {
   return String(value);
 }
 
-function stringText(text: string, indent: string): string {
+function stringText(text: string, indent: number): string {
   if (isPlain(text)) return text;
   if (!text.includes('\n') || !isLiteral(text)) return quoted(text);
+  const newline = `\n${' '.repeat(indent + 2)}`;
   const end = /(?<!\n)\n+$/.exec(text)?.[0] ?? '';
-  const lines = text.slice(0, text.length - end.length).replace(/\n(?!\n)/g, `\n${indent}  `);
+  const lines = text.slice(0, text.length - end.length).replace(/\n(?!\n)/g, newline);
   const chomping = end === '' ? '-' : end === '\n' ? '' : '+';
-  return `|${chomping}\n${indent}  ${lines}${end.slice(1)}`;
+  return `|${chomping}${newline}${lines}${end.slice(1)}`;
 }
 
 /** This pattern and `isLiteral` search for an offending character, because a repeated group needs stack for each one. */
