@@ -83,8 +83,9 @@ const isCbor = (value: Uint8Array): boolean => value[0] === 0xd9 && value[1] ===
  */
 export function isKubernetes(value: Uint8Array): boolean {
   if (isProtobuf(value) || isCbor(value) || encryptedBy(value) !== undefined) return true;
+  if (value[0] !== 0x7b) return false;
   const text = Buffer.from(value.buffer, value.byteOffset, value.length);
-  return value[0] === 0x7b && text.includes('"apiVersion":') && text.includes('"kind":');
+  return text.includes('"apiVersion":') && text.includes('"kind":');
 }
 
 async function binaryDecoder(): Promise<BinaryDecoder> {

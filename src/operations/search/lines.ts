@@ -48,9 +48,11 @@ export function fieldsOf(object: JsonObject): Passage[] {
   function addMap(path: string, map: JsonObject, isInSecret: boolean, isEncoded: boolean): void {
     // A reference to a Secret has its kind too, but no data.
     const isHidden = isInSecret || (map['kind'] === 'Secret' && (path === '' || 'data' in map || 'stringData' in map));
-    for (const [name, item] of Object.entries(map)) {
+    const encodedName = base64Field(map);
+    for (const name in map) {
+      const item = map[name] ?? null;
       const bytes = isEncoded ? fromBase64(item) : undefined;
-      if (bytes === undefined) add(path + name, item, isHidden, name === base64Field(map));
+      if (bytes === undefined) add(path + name, item, isHidden, name === encodedName);
       else passages.push(passageOf(bytes, isHidden, path + name));
     }
   }
