@@ -4,7 +4,7 @@ import { knownReleases } from './gen/schema.ts';
 import { MAX_UNKNOWN_FIELDS, readMessage } from './message.ts';
 import { ProtobufReader, Wire } from './protobuf-reader.ts';
 import { releaseText } from './release.ts';
-import { kindType, type MessageType } from './schema.ts';
+import { kindType, MessageType, messageType } from './schema.ts';
 
 /** An object that was stored as protobuf, converted to JSON. */
 export interface StoredObject {
@@ -16,9 +16,19 @@ export interface StoredObject {
   readonly undecoded: Uint8Array | undefined;
 }
 
+const EMPTY = Buffer.alloc(0);
+
 /** A message type with only the metadata, which is the first field of every object. */
-const metadataOnly: MessageType = new Map([
-  [1, { name: 'metadata', shape: 'one', type: { message: 'meta/v1.ObjectMeta' }, omitsZero: false, ...knownReleases }],
+const metadataOnly = new MessageType(() => [
+  {
+    number: 1,
+    name: 'metadata',
+    shape: 'one',
+    type: messageType('meta/v1.ObjectMeta'),
+    omitsZero: false,
+    first: knownReleases.first,
+    last: knownReleases.last,
+  },
 ]);
 
 /**
@@ -30,7 +40,7 @@ export function readEnvelope(bytes: Uint8Array): StoredObject {
   const reader = new ProtobufReader(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
   let apiVersion = '';
   let kind = '';
-  let object: Buffer = Buffer.alloc(0);
+  let object: Buffer = EMPTY;
   while (!reader.isDone) {
     const { number, wire } = reader.tag();
     if (number <= 2 && wire !== Wire.Bytes)
@@ -52,8 +62,9 @@ function readKind(reader: ProtobufReader): [apiVersion: string, kind: string] {
   return names;
 }
 
+const known = `this etcdctl knows Kubernetes ${releaseText(knownReleases.first)} to ${releaseText(knownReleases.last)}`;
+
 function readObject(apiVersion: string, kind: string, object: Buffer): StoredObject {
-  const known = `this etcdctl knows Kubernetes ${releaseText(knownReleases.first)} to ${releaseText(knownReleases.last)}`;
   const type = kindType(apiVersion, kind);
   if (type === undefined) {
     const notice = `only the metadata is shown: ${known}, which have no ${apiVersion} ${kind}`;

@@ -4,35 +4,46 @@ import type { JsonObject, JsonValue } from '../../base/text/parse-json.ts';
 
 type Value = JsonValue | undefined;
 
-export const valueAt = (root: Value, ...path: readonly string[]): Value =>
-  path.reduce((value, name) => (isObject(value) && Object.hasOwn(value, name) ? value[name] : undefined), root);
+export const valueAt = (root: Value, ...path: readonly string[]): Value => follow(root, path);
+
+function follow(root: Value, path: readonly string[]): Value {
+  let value = root;
+  for (const name of path) {
+    if (!isObject(value) || !Object.hasOwn(value, name)) return undefined;
+    value = value[name];
+  }
+  return value;
+}
 
 export function textAt(root: Value, ...path: readonly string[]): string {
-  const value = valueAt(root, ...path);
+  const value = follow(root, path);
   return typeof value === 'string' ? value : '';
 }
 
 export function objectAt(root: Value, ...path: readonly string[]): JsonObject {
-  const value = valueAt(root, ...path);
+  const value = follow(root, path);
   return isObject(value) ? value : {};
 }
 
 export function objectsAt(root: Value, ...path: readonly string[]): JsonObject[] {
-  const value = valueAt(root, ...path);
+  const value = follow(root, path);
   return Array.isArray(value) ? value.filter(isObject) : [];
 }
 
 export function textsAt(root: Value, ...path: readonly string[]): string[] {
-  const value = valueAt(root, ...path);
+  const value = follow(root, path);
   return Array.isArray(value) ? value.filter((item) => typeof item === 'string') : [];
 }
 
 /** Removes fields from an object and returns them. */
 export function remove(object: JsonObject, ...names: readonly string[]): JsonObject {
-  if (!names.some((name) => Object.hasOwn(object, name))) return {};
-  const removed = Object.entries(object).filter(([name]) => names.includes(name));
-  for (const name of names) Reflect.deleteProperty(object, name);
-  return Object.fromEntries(removed);
+  const removed: JsonObject = {};
+  for (const name of Object.keys(object)) {
+    if (!names.includes(name)) continue;
+    removed[name] = object[name] ?? null;
+    Reflect.deleteProperty(object, name);
+  }
+  return removed;
 }
 
 export const nameOf = (object: Value): string => textAt(object, 'metadata', 'name');

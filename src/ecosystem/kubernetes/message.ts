@@ -1,9 +1,9 @@
 import { isObject } from '../../base/is-object.ts';
 import type { JsonObject, JsonValue } from '../../base/text/parse-json.ts';
 import { DecoderLimitError } from './decoder-limit.ts';
-import { plainReaders } from './plain-types.ts';
+import { readPlain } from './plain-types.ts';
 import { ProtobufReader, Wire } from './protobuf-reader.ts';
-import { type Field, type MessageType, messageType } from './schema.ts';
+import type { Field, MessageType } from './schema.ts';
 
 /** Each message around an unknown field adds to the field's path, so only this many occurrences get a path. */
 export const MAX_UNKNOWN_FIELDS = 1000;
@@ -22,7 +22,7 @@ export function readMessage(
 ): JsonObject {
   while (!reader.isDone) {
     const { number, wire } = reader.tag();
-    const field = type.get(number);
+    const field = type.field(number);
     if (field === undefined) {
       if (unknown.length < MAX_UNKNOWN_FIELDS) unknown.push(String(number));
       reader.skip(wire);
@@ -54,7 +54,7 @@ function readField(field: Field, reader: ProtobufReader, unknown: string[], into
     return;
   }
   if (shape === 'embedded' && typeof field.type === 'object') {
-    readMessage(messageType(field.type.message), reader.message(), unknown, into);
+    readMessage(field.type, reader.message(), unknown, into);
     return;
   }
   const value = readValue(field, reader, unknown);
@@ -85,9 +85,9 @@ function readEntry(field: Field, reader: ProtobufReader, unknown: string[]): [st
 const emptyValue = (): ProtobufReader => new ProtobufReader(Buffer.of(0));
 
 function readValue({ name, type }: Field, reader: ProtobufReader, unknown: string[]): JsonValue {
-  if (typeof type === 'string') return plainReaders[type](reader);
+  if (typeof type === 'string') return readPlain(type, reader);
   const before = unknown.length;
-  const value = readMessage(messageType(type.message), reader.message(), unknown);
+  const value = readMessage(type, reader.message(), unknown);
   for (let i = before; i < unknown.length; i++) unknown[i] = `${name}.${unknown[i]}`;
   return value;
 }

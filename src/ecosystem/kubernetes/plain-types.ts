@@ -5,35 +5,48 @@ import { type ProtobufReader, Wire } from './protobuf-reader.ts';
 import type { PlainType } from './schema.ts';
 
 /**
- * Readers for scalars, and for types with a custom JSON form in Kubernetes. They return null where Go's JSON has null,
- * such as for an unset time.
+ * Reads a scalar, or a type with a custom JSON form in Kubernetes. Returns null where Go's JSON has null, such as for an
+ * unset time.
  */
-export const plainReaders: Readonly<Record<PlainType, (reader: ProtobufReader) => JsonValue>> = {
-  s: (reader) => reader.text(),
-  y: (reader) => reader.bytes().toString('base64'),
-  b: (reader) => reader.int64() !== 0n,
-  i: (reader) => reader.int32(),
-  l: (reader) => reader.int64(),
-  f: (reader) => finite(reader.double()),
-  e: (reader) => readStrings(reader.message()),
-  '@time': (reader) => {
-    const time = reader.message();
-    return time.isDone ? null : timeText(readPair(time).first, '');
-  },
-  '@microTime': (reader) => {
-    const time = reader.message();
-    if (time.isDone) return null;
-    const { first, second } = readPair(time);
-    return timeText(first, `.${String(second / 1000n).padStart(6, '0')}`);
-  },
-  '@duration': (reader) => formatDuration(readPair(reader.message()).first),
-  '@quantity': (reader) => utf8Decode(readPair(reader.message()).bytes),
-  '@intOrString': (reader) => {
-    const { first, second, bytes } = readPair(reader.message());
-    return first === 1n ? utf8Decode(bytes) : Number(BigInt.asIntN(32, second));
-  },
-  '@json': (reader) => embeddedJson(readPair(reader.message()).bytes),
-};
+export function readPlain(type: PlainType, reader: ProtobufReader): JsonValue {
+  switch (type) {
+    case 's':
+      return reader.text();
+    case 'b':
+      return reader.int64() !== 0n;
+    case 'i':
+      return reader.int32();
+    case 'l':
+      return reader.int64();
+    case 'y':
+      return reader.bytes().toString('base64');
+    case 'f':
+      return finite(reader.double());
+    case 'e':
+      return readStrings(reader.message());
+    case '@time':
+      return readTime(reader.message(), false);
+    case '@microTime':
+      return readTime(reader.message(), true);
+    case '@duration':
+      return formatDuration(readPair(reader.message()).first);
+    case '@quantity':
+      return utf8Decode(readPair(reader.message()).bytes);
+    case '@intOrString':
+      return intOrString(readPair(reader.message()));
+    case '@json':
+      return embeddedJson(readPair(reader.message()).bytes);
+  }
+}
+
+function readTime(time: ProtobufReader, hasMicroseconds: boolean): string | null {
+  if (time.isDone) return null;
+  const { first, second } = readPair(time);
+  return timeText(first, hasMicroseconds ? `.${String(second / 1000n).padStart(6, '0')}` : '');
+}
+
+const intOrString = ({ first, second, bytes }: Pair): JsonValue =>
+  first === 1n ? utf8Decode(bytes) : Number(BigInt.asIntN(32, second));
 
 function readStrings(reader: ProtobufReader): string[] {
   const strings: string[] = [];

@@ -28,12 +28,19 @@ export class ProtobufReader {
     const tag = this.#size();
     const number = Math.floor(tag / 8);
     if (number === 0) throw new TextError('a field has the number 0');
-    return { number, wire: tag % 8 };
+    return { number, wire: tag & 7 };
   }
 
   int64(): bigint {
-    let value = 0n;
-    for (let shift = 0n; shift < 70n; shift += 7n) {
+    // Arithmetic on bigint is slow, and a number holds the first seven bytes exactly.
+    let low = 0;
+    for (let scale = 1; scale < 2 ** 49; scale *= 128) {
+      const byte = this.#byte();
+      low += (byte & 0x7f) * scale;
+      if (byte < 0x80) return BigInt(low);
+    }
+    let value = BigInt(low);
+    for (let shift = 49n; shift < 70n; shift += 7n) {
       const byte = this.#byte();
       value |= BigInt(byte & 0x7f) << shift;
       if (byte < 0x80) return BigInt.asIntN(64, value);
@@ -53,7 +60,8 @@ export class ProtobufReader {
   text(): string {
     const length = this.#size();
     const start = this.#take(length);
-    return this.#buffer.toString('utf8', start, start + length);
+    // Kubernetes stores its many empty strings too. The default encoding is UTF-8, and naming it costs a third more.
+    return length === 0 ? '' : this.#buffer.toString(undefined, start, start + length);
   }
 
   bytes(): Buffer {
@@ -78,8 +86,10 @@ export class ProtobufReader {
 
   /** Tags and lengths: numbers of at most 35 bits. */
   #size(): number {
-    let value = 0;
-    for (let scale = 1; scale < 2 ** 35; scale *= 128) {
+    const first = this.#byte();
+    if (first < 0x80) return first;
+    let value = first & 0x7f;
+    for (let scale = 128; scale < 2 ** 35; scale *= 128) {
       const byte = this.#byte();
       value += (byte & 0x7f) * scale;
       if (byte < 0x80) return value;
@@ -88,7 +98,8 @@ export class ProtobufReader {
   }
 
   #byte(): number {
-    return this.#buffer[this.#take(1)] ?? 0;
+    if (this.isDone) throw new TextError('unexpected end');
+    return this.#buffer[this.#at++] ?? 0;
   }
 
   /** Advances by `length` bytes and returns their start position. Throws if too few bytes remain. */

@@ -13,24 +13,43 @@ export interface Releases {
 }
 
 export interface Field extends Releases {
+  readonly number: number;
   readonly name: string;
   /** With `embedded`, the message's fields appear directly in the parent's JSON object. */
   readonly shape: 'one' | 'list' | 'map' | 'embedded';
-  /** A plain type, or the full name of a message type that `messageType` can look up. */
-  readonly type: PlainType | { readonly message: string };
+  readonly type: PlainType | MessageType;
   /** Whether JSON omits the field when it is zero. Protobuf stores it anyway. */
   readonly omitsZero: boolean;
 }
 
-/** The fields of a message by number. */
-export type MessageType = ReadonlyMap<number, Field>;
+/** A type is parsed on first use, because a run needs only a few of about a thousand. */
+export class MessageType {
+  readonly #parse: () => readonly Field[];
+  #fields: readonly Field[] | undefined;
+  #byNumber: readonly (Field | undefined)[] | undefined;
+
+  constructor(parse: () => readonly Field[]) {
+    this.#parse = parse;
+  }
+
+  get fields(): readonly Field[] {
+    return (this.#fields ??= this.#parse());
+  }
+
+  field(number: number): Field | undefined {
+    return (this.#byNumber ??= indexByNumber(this.fields))[number];
+  }
+}
+
+function indexByNumber(fields: readonly Field[]): (Field | undefined)[] {
+  const byNumber: (Field | undefined)[] = [];
+  for (const field of fields) byNumber[field.number] = field;
+  return byNumber;
+}
 
 const shapes: Readonly<Record<string, Field['shape']>> = { '*': 'list', '%': 'map', '<': 'embedded' };
 
-/**
- * The unparsed field list of each type, by name. Types are parsed on demand, because a run needs only a few of about a
- * thousand.
- */
+/** The unparsed field list of each type, by name. */
 const texts = new Map<string, string>();
 const types = new Map<string, MessageType>();
 const packages = new Map<string, { readonly name: string; readonly kinds: readonly string[] }>();
@@ -67,26 +86,27 @@ export function kindType(apiVersion: string, kind: string): MessageType | undefi
 }
 
 /** @param name the type's name with its package, such as `core/v1.PodSpec` */
-export function messageType(name: string): MessageType {
-  const known = types.get(name);
-  if (known !== undefined) return known;
-  const text = texts.get(name);
-  assert(text !== undefined, `no type ${name} in the schema`);
-  const inPackage = name.slice(0, name.lastIndexOf('.') + 1);
-  const type = new Map(text === '' ? [] : text.split(' ').map((field) => parseField(field, inPackage)));
-  types.set(name, type);
-  return type;
+export const messageType = (name: string): MessageType =>
+  types.getOrInsertComputed(name, () => new MessageType(() => parseFields(name)));
+
+function parseFields(typeName: string): Field[] {
+  const text = texts.get(typeName);
+  assert(text !== undefined, `no type ${typeName} in the schema`);
+  const inPackage = typeName.slice(0, typeName.lastIndexOf('.') + 1);
+  return text === '' ? [] : text.split(' ').map((field) => parseField(field, inPackage));
 }
 
-function parseField(text: string, inPackage: string): [number, Field] {
+function parseField(text: string, inPackage: string): Field {
   const [, name = '', number, shape = '', type = '', zero] = /^(.*)=(\d+):([*%<]?)([^?~]+)(\??)/.exec(text) ?? [];
   const plain = [...plainTypes, ...ownForms].find((known) => known === type);
-  const field: Field = {
+  const { first, last } = releasesIn(text);
+  return {
+    number: Number(number),
     name,
     shape: shapes[shape] ?? 'one',
-    type: plain ?? { message: type.includes('.') ? type : inPackage + type },
+    type: plain ?? messageType(type.includes('.') ? type : inPackage + type),
     omitsZero: zero === '?',
-    ...releasesIn(text),
+    first,
+    last,
   };
-  return [Number(number), field];
 }

@@ -25,7 +25,8 @@ const longestHeader = 1024;
 
 /** Reads the header that the API server puts before a value that it encrypts: `k8s:enc:aescbc:v1:key1:`. */
 export function encryptedBy(value: Uint8Array): EncryptedBy | undefined {
-  if (value[0] !== marker.charCodeAt(0)) return undefined;
+  // An object in protobuf begins with `k8s` too.
+  if (value[0] !== marker.charCodeAt(0) || value[3] !== marker.charCodeAt(3)) return undefined;
   const header = asBuffer(value.subarray(0, longestHeader)).toString('latin1');
   const [, provider, version, key] = /^k8s:enc:([^:]+):([^:]+):([^:]+):/.exec(header) ?? [];
   if (provider === undefined || version === undefined || key === undefined) return undefined;

@@ -41,12 +41,13 @@ function applyWarnings(object: JsonObject, isCustom: boolean): string[] {
       if (INVALID_IN_YAML.test(value)) rejects('its control characters');
       else if (value.includes(YAML_LINE_BREAK))
         warnings.add('kubectl apply --server-side turns its U+0085 into a space; use kubectl create or replace');
-    } else if (Array.isArray(value)) value.forEach(visit);
+    } else if (Array.isArray(value)) for (const item of value) visit(item);
     else if (isObject(value)) {
-      for (const name of Object.keys(value)) {
-        if (!isCustom && LIST_KEYS.has(name) && hasDuplicates(value, name)) rejects(`its duplicates in ${name}`);
+      for (const name in value) {
+        const member = value[name];
+        if (!isCustom && Array.isArray(member) && hasDuplicates(name, member)) rejects(`its duplicates in ${name}`);
         visit(name);
-        visit(value[name]);
+        visit(member);
       }
     }
   };
@@ -54,12 +55,12 @@ function applyWarnings(object: JsonObject, isCustom: boolean): string[] {
   return [...warnings];
 }
 
-function hasDuplicates(parent: JsonObject, list: string): boolean {
-  const [first = '', ...others] = LIST_KEYS.get(list) ?? [];
-  const items = objectsAt(parent, list).filter((item) => first in item);
-  return (
-    new Set(items.map((item) => formatJson([first, ...others].map((key) => item[key] ?? null)))).size < items.length
-  );
+function hasDuplicates(name: string, list: readonly JsonValue[]): boolean {
+  const keys = LIST_KEYS.get(name);
+  if (keys === undefined || list.length < 2) return false;
+  const [first = ''] = keys;
+  const items = list.filter(isObject).filter((item) => first in item);
+  return new Set(items.map((item) => formatJson(keys.map((key) => item[key] ?? null)))).size < items.length;
 }
 
 /** A manifest that kubectl can create, or the reason why no manifest can be made. */
@@ -95,7 +96,10 @@ const copyOf = (value: JsonValue): JsonValue =>
 function copyOfObject(object: JsonObject): JsonObject {
   // Spreading defines the fields, so that a field `__proto__` stays a field.
   const copy = { ...object };
-  for (const name in copy) if (typeof copy[name] === 'object') copy[name] = copyOf(copy[name]);
+  for (const name in object) {
+    const member = object[name];
+    if (typeof member === 'object') copy[name] = copyOf(member);
+  }
   return copy;
 }
 

@@ -70,8 +70,10 @@ function resetPod(draft: Draft): void {
 
 /** For each of these label keys, the API server appends one requirement to the selector of a new Pod. */
 function removeMergedLabelKeys(value: JsonValue): void {
-  if (typeof value === 'object' && value !== null) Object.values(value).forEach(removeMergedLabelKeys);
+  if (typeof value !== 'object' || value === null) return;
+  Object.values(value).forEach(removeMergedLabelKeys);
   const expressions = objectsAt(value, 'labelSelector', 'matchExpressions');
+  if (expressions.length === 0) return;
   const merged = Object.entries({ matchLabelKeys: 'In', mismatchLabelKeys: 'NotIn' }).flatMap(([field, operator]) =>
     textsAt(value, field).map((key) =>
       expressions.findLast(

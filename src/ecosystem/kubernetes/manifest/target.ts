@@ -20,43 +20,44 @@ const isEmpty = (value: JsonValue): boolean => value === '' || (isObject(value) 
 
 /** A release that is newer than the schema is treated like the schema's last release. */
 export async function loadTarget(release: KubernetesRelease | undefined): Promise<Target> {
-  const { kindType, messageType, servingReleases } = await import('../schema.ts');
+  const { kindType, servingReleases } = await import('../schema.ts');
   const minor = release ?? Number.POSITIVE_INFINITY;
   const includesTarget = ({ first, last }: Releases): boolean => first <= minor && minor <= last;
   let proven = minor;
 
-  const visited = new Map<MessageType, Field[]>();
-
+  const visited = new Map<MessageType, readonly Field[]>();
   /** Most fields are scalars that the target has. */
-  const fieldsToVisit = (type: MessageType): Field[] =>
-    visited.getOrInsertComputed(type, () =>
-      [...type.values()].filter((each) => typeof each.type !== 'string' || !includesTarget(each)),
-    );
+  const fieldsToVisit = ({ fields }: MessageType): Field[] =>
+    fields.filter((each) => typeof each.type !== 'string' || !includesTarget(each));
 
-  function removeFrom(object: JsonObject, type: MessageType): string[] {
-    const paths: string[] = [];
-    for (const field of fieldsToVisit(type)) {
+  /** @param paths receives the paths of the removed fields */
+  function removeFrom(object: JsonValue, type: MessageType, paths: string[]): void {
+    if (!isObject(object)) return;
+    for (const field of visited.getOrInsertComputed(type, fieldsToVisit)) {
       const { name, shape } = field;
       const value = shape === 'embedded' ? object : object[name];
       if (value === undefined) continue;
-      if (shape === 'embedded') paths.push(...removeBelow(value, field));
-      else if (includesTarget(field)) for (const path of removeBelow(value, field)) paths.push(`${name}.${path}`);
+      if (shape === 'embedded') removeBelow(value, field, paths);
+      else if (includesTarget(field)) {
+        const before = paths.length;
+        removeBelow(value, field, paths);
+        for (let i = before; i < paths.length; i++) paths[i] = `${name}.${paths[i]}`;
+      }
       // A field can come back under another number.
-      else if (![...type.values()].some((each) => each.name === name && includesTarget(each))) {
+      else if (!type.fields.some((each) => each.name === name && includesTarget(each))) {
         remove(object, name);
         if (isEmpty(value)) continue;
         proven = Math.max(proven, field.first);
         paths.push(name);
       }
     }
-    return paths;
   }
 
-  function removeBelow(value: JsonValue, { type, shape }: Field): string[] {
-    if (typeof type === 'string') return [];
-    if (shape !== 'map' && isObject(value)) return removeFrom(value, messageType(type.message));
+  function removeBelow(value: JsonValue, { type, shape }: Field, paths: string[]): void {
+    if (typeof type === 'string') return;
+    if (shape !== 'map' && isObject(value)) return removeFrom(value, type, paths);
     const items = Array.isArray(value) ? value : isObject(value) ? Object.values(value) : [];
-    return items.filter(isObject).flatMap((item) => removeFrom(item, messageType(type.message)));
+    for (const item of items) removeFrom(item, type, paths);
   }
 
   return {
@@ -69,7 +70,9 @@ export async function loadTarget(release: KubernetesRelease | undefined): Promis
       ),
     removeForeignFields(object) {
       const type = kindType(textAt(object, 'apiVersion'), textAt(object, 'kind'));
-      return type === undefined ? [] : [...new Set(removeFrom(object, type))];
+      const paths: string[] = [];
+      if (type !== undefined) removeFrom(object, type, paths);
+      return [...new Set(paths)];
     },
   };
 }
