@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { delimiter, join, resolve } from 'node:path';
 import type { EtcdRelease } from '../support/servers/binaries.ts';
 import type { Contender } from './measure.ts';
 
@@ -13,6 +13,14 @@ export type Command = readonly [string, ...string[]];
 export const AS_GO = "at most the time of Go's";
 
 export const goName = ({ version }: EtcdRelease): string => `etcd ${version}`;
+
+/** Returns the path of an outside program, from a variable or from PATH. The list is empty if it is not installed. */
+export function lookup(env: NodeJS.ProcessEnv, variable: string, name: string): string[] {
+  const named = env[variable];
+  if (named && !existsSync(named)) throw new Error(`${variable}=${named} does not exist`);
+  const onPath = (env['PATH'] ?? '').split(delimiter).map((directory) => join(directory, name));
+  return [...(named ? [named] : []), ...onPath.filter((path) => existsSync(path))].slice(0, 1);
+}
 
 /** Returns the etcdctl contenders: Go's build of each release, the standalone executable, and the Node build. */
 export function allTools(releases: EtcdRelease | readonly EtcdRelease[], withNode = true): Tools {

@@ -7,17 +7,23 @@ import { join } from 'node:path';
 import type { Client } from '../../src/client/index.ts';
 import type { EtcdRelease } from '../support/servers/binaries.ts';
 import { at, fill, onServer } from './bulk.ts';
-import { allTools, goName } from './contenders.ts';
+import { allTools, goName, lookup } from './contenders.ts';
 import { inTurn } from './measure.ts';
 import type { Report } from './report.ts';
 
 const PODS = 100_000;
+/** augerctl takes minutes to print a hundred thousand Pods as YAML. */
+const DECODED_PODS = 10_000;
 const SNAPSHOT_BYTES = 1e9;
 const PODS_PER_STEP = 10_000;
 const BACKUPS = 30;
 const RANDOM_VALUE_BYTES = 100_000;
 
-export const podsSection = (flags: string): string => `etcdctl get ${flags} of ${PODS} Pods`;
+/** The flags of `get` that decode, and the format in which augerctl does the same work. */
+export const DECODING_FORMS = { '--decode -w json': 'json', '--decode': 'yaml', '--manifest': 'yaml' };
+
+export const decodeSection = (flags: string): string => `etcdctl get ${flags} of ${DECODED_PODS} Pods`;
+export const TABLE_SECTION = `etcdctl get -w table of ${PODS} Pods`;
 export const COMPRESS_SECTION = 'etcdctl snapshot save --compress of 1 GB';
 export const ENCRYPT_SECTION = 'etcdctl snapshot save --encrypt of 1 GB';
 
@@ -41,18 +47,33 @@ function writePods(client: Client, first: number, count: number): Promise<void> 
   });
 }
 
-/** Benchmarks the forms of `get` that decode or measure each value, against Go's plain `get`. */
+/** Benchmarks the forms of `get` that decode each value, against augerctl. */
+export async function decodeBench(report: Report, release: EtcdRelease): Promise<void> {
+  const [augerctl] = lookup(process.env, 'AUGERCTL', 'augerctl');
+  if (augerctl === undefined) {
+    report.section('etcdctl get --decode and --manifest');
+    return report.note('Not measured: augerctl is not on PATH or in AUGERCTL.');
+  }
+  await onServer(release, async (endpoint, client) => {
+    await writePods(client, 0, DECODED_PODS);
+    const list = ['--endpoints', endpoint, 'get', 'pods', `--chunk-size=${2 * DECODED_PODS}`];
+    for (const [flags, format] of Object.entries(DECODING_FORMS)) {
+      report.section(decodeSection(flags));
+      const peer = { name: `augerctl, ${format.toUpperCase()}`, argv: [augerctl, ...list, '-o', format] as const };
+      const get = at(endpoint, 'get', '/registry/pods/', '--prefix', ...flags.split(' '));
+      report.compare(await inTurn([peer, ...allTools([])(get, { quiet: true })], 3, { warmUps: 0 }));
+    }
+  });
+}
+
+/** Benchmarks a table, for which each value is measured, against Go's plain `get`. */
 export const podsBench = (report: Report, release: EtcdRelease): Promise<void> =>
   onServer(release, async (endpoint, client) => {
     await writePods(client, 0, PODS);
     const get = at(endpoint, 'get', '/registry/pods/', '--prefix');
-    for (const flags of ['--manifest', '-w table']) {
-      report.section(podsSection(flags));
-      const plain = { name: `${goName(release)}, plain`, argv: [release.etcdctl, ...get] as const };
-      report.compare(
-        await inTurn([plain, ...allTools([])([...get, ...flags.split(' ')], { quiet: true })], 2, { warmUps: 0 }),
-      );
-    }
+    report.section(TABLE_SECTION);
+    const plain = { name: `${goName(release)}, plain`, argv: [release.etcdctl, ...get] as const };
+    report.compare(await inTurn([plain, ...allTools([])([...get, '-w', 'table'], { quiet: true })], 2, { warmUps: 0 }));
   });
 
 function writeRandomValues(client: Client, bytes: number): Promise<void> {

@@ -3,14 +3,15 @@
  * client.
  */
 import { execFile } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { Deadline } from '../../src/base/index.ts';
 import { Channel } from '../../src/protocol/grpc/index.ts';
 import { PutRequest, RangeRequest } from '../../src/protocol/wire/gen/rpc/kv.ts';
 import { kv } from '../../src/protocol/wire/services/kv.ts';
+import { lookup } from './contenders.ts';
 
 export const CONNECTIONS = 10;
 const KEYS = 10_000;
@@ -47,13 +48,6 @@ export function findLoadClients(env: NodeJS.ProcessEnv = process.env): LoadClien
   const benchmark = lookup(env, 'ETCD_BENCHMARK', 'benchmark').map(etcdBenchmark);
   const h2 = lookup(env, 'H2LOAD', 'h2load').map(h2load);
   return { puts: [...benchmark, ...h2, own][0] ?? own, ranges: [...h2, ...benchmark, own][0] ?? own };
-}
-
-function lookup(env: NodeJS.ProcessEnv, variable: string, name: string): string[] {
-  const named = env[variable];
-  if (named && !existsSync(named)) throw new Error(`${variable}=${named} does not exist`);
-  const onPath = (env['PATH'] ?? '').split(delimiter).map((directory) => join(directory, name));
-  return [...(named ? [named] : []), ...onPath.filter((path) => existsSync(path))].slice(0, 1);
 }
 
 function etcdBenchmark(file: string): LoadClient {

@@ -13,7 +13,7 @@ import { embedBench } from './embed.ts';
 import { historyBench } from './history.ts';
 import { importBench } from './import.ts';
 import { keySpaceBench } from './key-space.ts';
-import { compressBench, podsBench } from './kubernetes.ts';
+import { compressBench, decodeBench, podsBench } from './kubernetes.ts';
 import { libraryBench } from './library.ts';
 import { buildOf, machineName, Quiet } from './machine.ts';
 import { offlineBench } from './offline.ts';
@@ -42,6 +42,7 @@ const parts: Readonly<Record<string, Part>> = {
   range: rangeBench,
   bulk: bulkBench,
   keys: keySpaceBench,
+  decode: decodeBench,
   pods: podsBench,
   compress: compressBench,
   distance: distanceBench,

@@ -2,7 +2,7 @@
 import { groupBy } from '../../src/base/collections/group-by.ts';
 import { CLUSTER_START } from './embed.ts';
 import { PAST_COMMANDS, pastSection } from './history.ts';
-import { COMPRESS_SECTION, ENCRYPT_SECTION, podsSection } from './kubernetes.ts';
+import { COMPRESS_SECTION, decodeSection, DECODING_FORMS, ENCRYPT_SECTION, TABLE_SECTION } from './kubernetes.ts';
 import { amount, isOurs, type Results, type Run } from './results.ts';
 import { table } from './section-text.ts';
 import { UNEVEN_COMMANDS, unevenSection } from './uneven.ts';
@@ -42,10 +42,11 @@ const ROWS: readonly Row[] = [
     isInReadme: true,
   },
   { label: '`get --prefix`, uneven values', section: unevenSection('get --prefix') },
-  ...['--manifest', '-w table'].map((flags) => ({
-    label: `\`get ${flags}\`, 100,000 Pods`,
-    section: podsSection(flags),
+  ...Object.keys(DECODING_FORMS).map((flags) => ({
+    label: `\`get ${flags}\`, 10,000 Pods`,
+    section: decodeSection(flags),
   })),
+  { label: '`get -w table`, 100,000 Pods', section: TABLE_SECTION },
   { label: '`snapshot save --compress`, 1 GB', section: COMPRESS_SECTION },
   { label: '`snapshot save --encrypt`, 1 GB', section: ENCRYPT_SECTION },
   { label: '`txn`, 50,000 puts', section: 'etcdctl txn, 50000 puts' },
@@ -86,9 +87,12 @@ const ROWS: readonly Row[] = [
   },
 ];
 
+const runWith = (results: Results, section: string): Run | undefined =>
+  Object.values(results).find(({ sections }) => sections.some(({ title }) => title === section));
+
 /** @param isTime whether to show requests per second as the time for 1,000 requests, so that less is better in all rows */
 function lookUp(results: Results, row: Row, isTime = false) {
-  const run = Object.values(results).find(({ sections }) => sections.some(({ title }) => title === row.section));
+  const run = runWith(results, row.section);
   const section = run?.sections.find(({ title }) => title === row.section);
   const figure = section?.figures.find(({ label }) => label === (row.figure ?? ''));
   const ours = figure?.contenders.find(
@@ -128,7 +132,7 @@ export function pageFigures(results: Results): string {
       `These rows were measured on ${conditions}: ${[...new Set(own.map(({ cells }) => cells[0]))].join('; ')}.`,
     );
   if (missing.length > 0) notes.push(`No result is kept for: ${missing.join('; ')}.`);
-  return `${figures}\n${COST_TABLES.map((each) => serverFigures(results, each)).join('')}${notes.join('\n\n')}\n${clusterStartFigures(results)}`;
+  return `${figures}\n${notes.join('\n\n')}\n${COST_TABLES.map((each) => serverFigures(results, each)).join('')}${clusterStartFigures(results)}`;
 }
 
 /** The section on the start of a test cluster, which has no peer. It is empty if no result is kept. */
@@ -159,20 +163,21 @@ const COST_TABLES = [
 
 /** A table of what some commands cost etcd. It is empty if no result is kept. */
 function serverFigures(results: Results, { title, peer, commands, sectionOf }: (typeof COST_TABLES)[number]): string {
-  const sections = Object.values(results).flatMap((run) => run.sections);
+  const [first = ''] = commands;
+  const run = runWith(results, sectionOf(first));
+  if (run === undefined) return '';
   const figuresOf = (command: string) =>
-    sections.find((section) => section.title === sectionOf(command))?.figures ?? [];
+    run.sections.find((section) => section.title === sectionOf(command))?.figures ?? [];
   const cellsOf = (command: string, isShown: (name: string) => boolean): string[] =>
     figuresOf(command).map(({ contenders, unit }) =>
       amount(contenders.find(({ name }) => isShown(name))?.value.median ?? Number.NaN, unit),
     );
-  const [first = ''] = commands;
   const labels = figuresOf(first).map(({ label }) => label || 'time');
   const rows = [
     [`Go's \`${peer}\``, ...cellsOf(first, (name) => !isOurs(name))],
     ...commands.map((command) => [`\`${command}\``, ...cellsOf(command, (name) => name === 'ours, standalone')]),
   ];
-  return labels.length === 0 ? '' : `${table([title, ...labels], rows)}\n`;
+  return `\n${table([title, ...labels], rows)}\nMeasured on ${conditionsOf(run)}.\n`;
 }
 
 export function readmeFigures(results: Results): string {
