@@ -315,7 +315,11 @@ export class YamlChecks {
       throw this.#error(start, 'a key has no value', `write a colon and a space after the key; ${QUOTE_IT}`);
     }
     if (!this.#matches(/[ \t]*["']/y, start)) this.#checkPlainKey(name, start);
-    else if (typeof value === 'string' && JSON_MEMBER_END.test(value) && this.#matches(/"[^"]*"\s*:\s+[^\s"']/y, start))
+    else if (
+      typeof value === 'string' &&
+      JSON_MEMBER_END.test(value) &&
+      this.#matches(/"[^"]*"\s*:\s+[^\s"'|>]/y, start)
+    )
       throw this.#error(start, 'the line is a member of a JSON object that lacks its "{"', QUOTE_IT);
     return name;
   }
