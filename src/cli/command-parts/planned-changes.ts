@@ -1,7 +1,7 @@
 /** Lists and confirms the planned changes of `rollback` and `import`. Only `--diff` shows values, which may be secrets. */
 import { hint } from '../../base/index.ts';
 import type { List } from '../../base/collections/list.ts';
-import type { Connection, GuardedChange } from '../../operations/guarded-writer/index.ts';
+import type { GuardedChange } from '../../operations/guarded-writer/index.ts';
 import { changeKind } from '../../operations/rollback/index.ts';
 import { badFeature, commandError } from '../errors/errors.ts';
 import { bool } from '../flags/index.ts';
@@ -26,18 +26,22 @@ export function checkDiffFormat({ settings: { format } }: Context, { diff }: Pic
   if (diff && format !== 'simple') throw badFeature(`--diff cannot be combined with the output format ${format}`);
 }
 
-/** With `--diff`, prints the changes with their values. Returns how many changes the plan itself still has to list. */
-export async function listValues(
+/**
+ * With `--diff`, prints the changes with their values. Returns how many changes the plan itself still has to list.
+ * @param currentValueOf returns the value that a change replaces, as the plan has kept it
+ */
+export async function listValues<Change extends GuardedChange>(
   context: Context,
   { diff, dryRun, encryptionConfig }: Listing,
-  store: Connection,
-  changes: List<GuardedChange>,
+  changes: List<Change>,
+  currentValueOf: (change: Change) => Uint8Array | undefined,
 ): Promise<number> {
   if (!diff) return dryRun ? Infinity : MAX_LISTED_CHANGES;
   const { printValueChanges } = await import('./planned-values.ts');
   const titleOf = (change: GuardedChange): string => changeLine(change, context.settings.hex);
-  await printValueChanges(context.print, store, changes, {
+  await printValueChanges(context.print, changes, {
     titleOf,
+    currentValueOf,
     encryption: await readEncryptionConfig(encryptionConfig),
   });
   return 0;

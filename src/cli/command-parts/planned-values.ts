@@ -2,30 +2,41 @@
 import { escapeControls } from '../../base/index.ts';
 import type { List } from '../../base/collections/list.ts';
 import { decoderFor, type EncryptionConfig } from '../../ecosystem/kubernetes/index.ts';
-import { type Connection, type GuardedChange, MAX_TXN_OPS, readKeys } from '../../operations/guarded-writer/index.ts';
+import type { GuardedChange } from '../../operations/guarded-writer/index.ts';
 import { valueChanges, valueLines } from '../printers/decoded/changes.ts';
 import type { Printer } from '../printers/index.ts';
 import { printLines } from './print-lines.ts';
 
+interface ValueListing<Change> {
+  readonly titleOf: (change: Change) => string;
+  readonly currentValueOf: (change: Change) => Uint8Array | undefined;
+  readonly encryption: EncryptionConfig | undefined;
+}
+
 /** Prints each change with the changed lines of its value. A key that is written after the plan was made is a conflict later. */
-export async function printValueChanges(
+export async function printValueChanges<Change extends GuardedChange>(
   print: Printer,
-  store: Connection,
-  changes: List<GuardedChange>,
-  { titleOf, encryption }: { titleOf: (change: GuardedChange) => string; encryption: EncryptionConfig | undefined },
+  changes: List<Change>,
+  { titleOf, currentValueOf, encryption }: ValueListing<Change>,
 ): Promise<void> {
-  for (let at = 0; at < changes.length; at += MAX_TXN_OPS) {
-    const batch = Array.from(changes.slice(at, Math.min(at + MAX_TXN_OPS, changes.length)));
-    const present = await readKeys(store, batch);
-    const planned = batch.map(({ key, value }) => value && { key, value });
-    const decode = await decoderFor(
-      [...present, ...planned].filter((side) => side !== undefined),
-      encryption,
-    );
-    for (const [index, change] of batch.entries()) {
-      const [before, after] = [present[index], planned[index]];
-      const lines = after ? valueChanges(before, after, decode) : valueLines(before, decode).map((line) => `- ${line}`);
-      printLines(print, [titleOf(change), ...lines.map((line) => `  ${escapeControls(line)}`)]);
+  const compared = changes.map((change) => {
+    const { key, value } = change;
+    const current = currentValueOf(change);
+    return { change, before: current && { key, value: current }, after: value && { key, value } };
+  });
+  function* sides() {
+    for (const { before, after } of compared) {
+      if (before) yield before;
+      if (after) yield after;
     }
   }
+  const decode = await decoderFor(sides(), encryption);
+  function* allLines(): Generator<string, undefined> {
+    for (const { change, before, after } of compared) {
+      yield titleOf(change);
+      const lines = after ? valueChanges(before, after, decode) : valueLines(before, decode).map((line) => `- ${line}`);
+      for (const line of lines) yield `  ${escapeControls(line)}`;
+    }
+  }
+  printLines(print, allLines());
 }

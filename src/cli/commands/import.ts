@@ -50,7 +50,7 @@ const MAX_MEMORY_BYTES = 1024 * 1024 * 1024;
 const policies = ['fail', 'skip', 'replace'] as const;
 const leasePolicies = ['fail', 'skip', 'permanent'] as const;
 
-interface Options extends Omit<ImportOptions, keyof GuardFlags | 'encryption'>, GuardFlags {
+interface Options extends Omit<ImportOptions, keyof GuardFlags | 'encryption' | 'keepsValues'>, GuardFlags {
   /** `-` for stdin. */
   readonly path: string;
   readonly flatten: boolean;
@@ -91,14 +91,16 @@ async function importWith(context: Context, spool: Spool, options: Options): Pro
   const encryption = await readEncryptionConfig(options.encryptionConfig);
   const asFolders = { fromPrefix: asFolder(options.fromPrefix), toPrefix: asFolder(options.toPrefix) };
   const withSlashes = correction('end both with a slash', commandOf({ ...options, ...asFolders }));
-  const planning = { ...options, encryption, withSlashes, wholeLine: wholeLine(context, options) };
+  const planning = {
+    ...options,
+    encryption,
+    withSlashes,
+    wholeLine: wholeLine(context, options),
+    keepsValues: options.diff,
+  };
   const plan = await planImport(dependencies, input, planning).finally(() => bars.comparing.clear());
-  const limit = await listValues(
-    context,
-    options,
-    plan.store,
-    inKeyOrder(plan.changes.slice(0, options.diff ? plan.changes.length : 0)),
-  );
+  const shown = inKeyOrder(plan.changes.slice(0, options.diff ? plan.changes.length : 0));
+  const limit = await listValues(context, options, shown, ({ readCurrent }) => readCurrent?.());
   const report = importReport(plan, options.dryRun, limit);
   if (options.dryRun) {
     for (const line of plan.changes.length > 0 ? previewOf(plan) : []) context.report(line);

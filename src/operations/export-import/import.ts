@@ -26,18 +26,19 @@ import {
   exempt,
   writingOrder,
 } from '../many-keys/index.ts';
-import { changeOf } from '../object-guards/change.ts';
+import { type Change, changeOf } from '../object-guards/change.ts';
 import type { Entry } from './format.ts';
 import { guardLeases, type LeaseOptions } from './leases.ts';
 import { type Finding, preview } from './preview.ts';
 import { type Prefixes, renamedKey, requireSelected } from './prefixes.ts';
 import { planPruning } from './prune.ts';
+import { type Replacing, valueKeeper } from './replaced-values.ts';
 import { requireUniqueKeys } from './unique-keys.ts';
 
 const MAX_EXAMPLES = 3;
 
 interface ImportDependencies extends Omit<PreflightDependencies, 'onWarning'>, AdmitDependencies {
-  /** Holds the keys of the input until they are written. */
+  /** Holds the keys of the input, and the kept values, until the keys are written. */
   readonly spool: Spool;
   readonly onProgress: (step: 'comparing' | 'writing', done: number, total: number) => void;
 }
@@ -54,6 +55,8 @@ export interface ImportOptions extends LeaseOptions, AdmitOptions, Prefixes {
   readonly prune: readonly Uint8Array[];
   /** The plan will not be applied, so making it must not raise an alarm. */
   readonly dryRun?: boolean;
+  /** Keep each value that is replaced or deleted in the plan, so that it can be shown. */
+  readonly keepsValues?: boolean;
 }
 
 /** The number of keys for each outcome of an import. */
@@ -84,7 +87,7 @@ export interface ImportPlan {
   readonly store: WriteStore;
   readonly admission: Admission;
   /** The deletions come last, so that a failed write prevents them. */
-  readonly changes: List<GuardedChange>;
+  readonly changes: List<GuardedChange & Replacing>;
   /** The number of deletions. Undefined without `prune`. */
   readonly deleted: number | undefined;
 }
@@ -122,7 +125,9 @@ export async function planImport(
     ? await guardLeases(store, all, options)
     : { entries: all, expired: 0, warnings: [] };
   const usesTxns = !options.dryRun || (await takesReadingTxns(dependencies, store));
-  const findings = await preview(store, entries, usesTxns, (done) => onProgress('comparing', done, entries.length));
+  const keep = valueKeeper(spool, options.keepsValues ?? false);
+  const onCompared = (done: number): void => onProgress('comparing', done, entries.length);
+  const findings = await preview(store, entries, { usesTxns, keep, onCompared });
   const report = reportOf(findings, options);
   const planned = changesOf(entries, findings, options);
   const refusal = refusalOf(report, options);
@@ -140,10 +145,10 @@ export async function planImport(
   const rankOf = admission.objects && writingOrder(dependencies, admission.objects);
   const puts = rankOf ? planned.sortedByInt64(({ key }) => rankOf(key) ?? 0n) : planned;
   const incompleteness = expired > 0 && options.expiredLeases === 'fail' ? expiredError(expired) : undefined;
-  const pruned = options.prune.length > 0 ? await planPruning(store, all, options.prune) : undefined;
+  const pruned = options.prune.length > 0 ? await planPruning(store, all, options.prune, keep) : undefined;
   // An import that cannot write all keys deletes nothing.
   const deletions = incompleteness ? pruned && [] : pruned;
-  const changes = deletions ? followedBy(puts, deletions) : puts;
+  const changes = deletions ? followedBy<GuardedChange & Replacing>(puts, deletions) : puts;
   const leftOut = all.length - entries.length;
   return {
     report,
@@ -159,18 +164,19 @@ export async function planImport(
   };
 }
 
-const followedBy = (first: List<GuardedChange>, last: readonly GuardedChange[]): List<GuardedChange> =>
+const followedBy = <Item>(first: List<Item>, last: readonly Item[]): List<Item> =>
   new List((at) => {
     const change = at < first.length ? first.at(at) : last[at - first.length];
     assert(change !== undefined, 'the change is in one of the lists');
     return change;
   }, first.length + last.length);
 
-const objectChangeOf = ({ key, value, modRevision, currentValue }: PlannedChange) => ({
-  ...changeOf(key, undefined, { value }),
-  modRevision,
-  currentValue,
-});
+function objectChangeOf({ key, value, modRevision, readCurrent }: PlannedChange): Change {
+  const current = readCurrent?.();
+  // The guards must decide the same with and without `keepsValues`.
+  const currentValue = current && isApiServerObject(key, current) ? current : undefined;
+  return { ...changeOf(key, undefined, { value }), modRevision, currentValue };
+}
 
 /** Every cluster has these two namespaces, so an input with both is taken for a whole registry. */
 const BUILT_IN_NAMESPACE = /\/namespaces\/(default|kube-system)$/;
@@ -202,7 +208,7 @@ async function collect(input: AsyncIterable<readonly Entry[]>, spool: Spool, opt
   return { all, nested, renaming, isWholeRegistry: namespaces.size === 2, ...found };
 }
 
-type PlannedChange = GuardedChange & Entry & { readonly currentValue: Uint8Array | undefined };
+type PlannedChange = GuardedChange & Entry & Replacing;
 
 function changesOf(
   entries: List<Entry>,
@@ -215,8 +221,8 @@ function changesOf(
     const [entry, finding] = [entries.at(at), findings[at]];
     assert(entry !== undefined && finding !== undefined && finding.kind !== 'equal', 'the key is written');
     const { key, value, ttl, lease = finding.lease } = entry;
-    const { modRevision, currentValue } = finding;
-    return { key, value, ttl, modRevision, lease, currentLease: finding.lease, currentValue };
+    const { modRevision, readCurrent } = finding;
+    return { key, value, ttl, modRevision, lease, currentLease: finding.lease, readCurrent };
   });
 }
 

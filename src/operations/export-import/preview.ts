@@ -2,45 +2,41 @@ import { compareBytes, equalBytes } from '../../base/index.ts';
 import type { List } from '../../base/collections/list.ts';
 import type { CallBounds, Client } from '../../client/index.ts';
 import type { KeyValue } from '../../protocol/wire/index.ts';
-import {
-  type Connection,
-  isApiServerObject,
-  isNoSpace,
-  MAX_TXN_OPS,
-  readKeys,
-  sendInBatches,
-} from '../guarded-writer/index.ts';
+import { type Connection, isNoSpace, MAX_TXN_OPS, readKeys, sendInBatches } from '../guarded-writer/index.ts';
 import type { Entry } from './format.ts';
 import { EXPIRED_TTL, LeaseTtls } from './lease-ttls.ts';
+import type { KeepValue, Replacing } from './replaced-values.ts';
 
 /** How an exported key compares with the store. It also differs if its TTL differs, or if only one side has a lease. */
-export type Finding =
-  | { readonly kind: 'equal' }
-  | {
-      readonly kind: 'new' | 'differs';
-      readonly modRevision: bigint;
-      /**
-       * The key's existing lease, if that lease has the TTL in the export, or the input names a lease. The import keeps the lease, because its
-       * owner may be renewing it.
-       */
-      readonly lease?: bigint;
-      /** The value that is replaced, if it is an object of Kubernetes. */
-      readonly currentValue?: Uint8Array | undefined;
-    };
+export type Finding = { readonly kind: 'equal' } | Difference;
+
+interface Difference extends Replacing {
+  readonly kind: 'new' | 'differs';
+  readonly modRevision: bigint;
+  /**
+   * The key's existing lease, if that lease has the TTL in the export, or the input names a lease. The import keeps the lease, because its
+   * owner may be renewing it.
+   */
+  readonly lease?: bigint | undefined;
+}
+
+interface PreviewOptions {
+  /** Whether the keys may be read in transactions, which is faster. */
+  readonly usesTxns: boolean;
+  /** Gets each stored key that differs. */
+  readonly keep: KeepValue;
+  readonly onCompared: (done: number) => void;
+}
 
 // These findings are shared objects to save memory, because an export can have millions of keys.
 const isNew: Finding = { kind: 'new', modRevision: 0n };
 const isEqual: Finding = { kind: 'equal' };
 
-/**
- * Compares all keys with the store. Returns a finding for each, in the order of the export.
- * @param usesTxns whether the keys may be read in transactions, which is faster
- */
+/** Compares all keys with the store. Returns a finding for each, in the order of the export. */
 export async function preview(
   store: Connection,
   entries: List<Entry>,
-  usesTxns: boolean,
-  onCompared: (done: number) => void,
+  { usesTxns, keep, onCompared }: PreviewOptions,
 ): Promise<Finding[]> {
   const { bounds } = store;
   const { kv, lease } = store.client;
@@ -61,7 +57,7 @@ export async function preview(
     send: async (batch) => {
       const stored = await (usesTxns ? readTogether(batch) : readKeys(store, batch));
       await ttls.load(stored.map((pair) => pair?.lease ?? 0n));
-      findings.push(...batch.map((entry, at) => findingOf(entry, stored[at], ttls)));
+      findings.push(...batch.map((entry, at) => findingOf(entry, stored[at], ttls, keep)));
       onCompared(findings.length);
     },
   });
@@ -87,16 +83,24 @@ async function isRangeEmpty(kv: Client['kv'], bounds: () => CallBounds, entries:
   );
 }
 
-function findingOf({ value, ttl, lease: wanted }: Entry, stored: KeyValue | undefined, ttls: LeaseTtls): Finding {
+function findingOf(
+  { value, ttl, lease: wanted }: Entry,
+  stored: KeyValue | undefined,
+  ttls: LeaseTtls,
+  keep: KeepValue,
+): Finding {
   if (stored === undefined) return isNew;
   const { lease, mod_revision: modRevision } = stored;
-  const currentValue = isApiServerObject(stored.key, stored.value) ? Buffer.from(stored.value) : undefined;
-  const differs = { kind: 'differs', modRevision, currentValue } as const;
-  if (wanted !== undefined)
-    return lease === wanted && equalBytes(stored.value, value) ? isEqual : { ...differs, lease };
+  const differs = (keptLease?: bigint): Finding => ({
+    kind: 'differs',
+    modRevision,
+    lease: keptLease,
+    readCurrent: keep(stored),
+  });
+  if (wanted !== undefined) return lease === wanted && equalBytes(stored.value, value) ? isEqual : differs(lease);
   // A key whose lease expired during the export has EXPIRED_TTL, which matches any lease. No real lease has so short a
   // TTL, because the server raises short TTLs to its minimum.
   const hasSameTtl = lease === 0n ? ttl === undefined : ttl === EXPIRED_TTL || ttl === (ttls.of(lease) ?? 0n);
-  if (!hasSameTtl) return differs;
-  return equalBytes(stored.value, value) ? isEqual : { ...differs, lease };
+  if (!hasSameTtl) return differs();
+  return equalBytes(stored.value, value) ? isEqual : differs(lease);
 }

@@ -5,6 +5,7 @@ import { OperationError } from '../../base/operation-error.ts';
 import { eachKey, readPages } from '../../client/pages/pages.ts';
 import { type GuardedChange, isApiServerObject, isInRegistry, type WriteStore } from '../guarded-writer/index.ts';
 import type { Entry } from './format.ts';
+import type { KeepValue, Replacing } from './replaced-values.ts';
 
 const refusal = (problem: string, advice: string): OperationError =>
   new OperationError('invalid-prefix', `${problem}: nothing was changed`, { details: [hint`${advice}`] });
@@ -18,7 +19,8 @@ export async function planPruning(
   store: WriteStore,
   entries: List<Entry>,
   prefixes: readonly Uint8Array[],
-): Promise<GuardedChange[]> {
+  keep: KeepValue,
+): Promise<(GuardedChange & Replacing)[]> {
   // This set also takes the deleted keys, because one prefix may lie within another.
   const settled = new Set<string>();
   for (const prefix of prefixes) {
@@ -28,7 +30,7 @@ export async function planPruning(
       throw refusal(`the input has no key below ${quote(prefix)}, so --prune would delete all keys there`, advice);
     for (const { key } of below) settled.add(latin1(key));
   }
-  const deletions: GuardedChange[] = [];
+  const deletions: (GuardedChange & Replacing)[] = [];
   for (const prefix of prefixes) {
     const { pages } = await readPages((page) => store.client.kv.packedRange(page, store.bounds()), prefixRange(prefix));
     for await (const { key, value, lease, mod_revision: modRevision } of eachKey(pages)) {
@@ -40,7 +42,8 @@ export async function planPruning(
       }
       if (stays) continue;
       settled.add(latin1(key));
-      deletions.push({ key: Buffer.from(key), value: undefined, modRevision, currentLease: 0n });
+      const readCurrent = keep({ key, value });
+      deletions.push({ key: Buffer.from(key), value: undefined, modRevision, currentLease: 0n, readCurrent });
     }
   }
   return deletions;

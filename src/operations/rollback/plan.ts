@@ -39,7 +39,7 @@ export interface RollbackOptions extends AdmitOptions {
   readonly skipConflicts?: boolean;
   /** The plan will not be applied, so making it must not raise an alarm. */
   readonly dryRun?: boolean;
-  /** Keep each value that is replaced in the plan, so that it can be compared with a safety copy. */
+  /** Keep each value that is replaced in the plan, so that it can be shown, or compared with a safety copy. */
   readonly keepsValues?: boolean;
   /** Keys that were written after this revision count as `modified`. */
   readonly modifiedAfter?: bigint | undefined;

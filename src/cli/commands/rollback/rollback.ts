@@ -101,7 +101,7 @@ async function prepare(
     preflight({ ...deps, onWarning }, plan.store, plan.changes, {
       isDryRun: options.dryRun,
     }).catch((error: unknown) => remediable(error, options));
-  const limit = await listValues(context, options, plan.store, listed.changes);
+  const limit = await listValues(context, options, listed.changes, ({ currentValue }) => currentValue);
   if (options.dryRun || plan.changes.length === 0) {
     printLines(print, planLines(listed, settings.hex, limit));
     print.line(`nothing was changed${options.dryRun ? ' (--dry-run)' : ''}`);
@@ -138,7 +138,7 @@ async function makePlan(context: Context, options: Options, { spool, signal, sav
     encryption,
     withSlashes: correction('end the prefix with a slash', rollbackCommand(options, { args: [`${options.args[0]}/`] })),
     dropExpiredLeases: options.expiredLeases === 'permanent',
-    keepsValues: saved !== undefined,
+    keepsValues: saved !== undefined || options.diff,
     // A key that was written after the saved snapshot is a conflict, because that file lacks its value.
     modifiedAfter: skipConflicts ? saved?.revision : undefined,
   };

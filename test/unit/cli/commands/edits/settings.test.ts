@@ -11,7 +11,7 @@ import { bytes } from '../../../../support/fakes/key-store.ts';
 import { printedArguments, printedCommands } from '../../../../support/printed-commands.ts';
 import { Random } from '../../../../support/random.ts';
 import { temporaryFolder } from '../../../../support/temporary-folder.ts';
-import { Cluster } from './cluster.ts';
+import { Cluster, numbered } from './cluster.ts';
 
 const CERTIFICATE = '-----BEGIN CERTIFICATE-----\nTUlJQg==\n-----END CERTIFICATE-----\n';
 const PIECES = [
@@ -44,6 +44,12 @@ it.each(seeds(byDepth({ gate: 2, full: 20 })))(
   },
 );
 
+it('import takes a block that looks like a member of JSON, after a key in quotes', async () => {
+  const { code, out: stdin } = await new Cluster({ 'a key': '1\n,' }).run('export -w yaml');
+  expect({ code, stdin }).toEqual({ code: 0, stdin: '"a key": |-\n  1\n  ,\n' });
+  expect(await new Cluster().run('import', { stdin })).toMatchObject({ code: 0, out: '+ 1 ~ 0 = 0\n' });
+});
+
 it('export -w yaml writes full keys in their order, blocks for several lines, and no key with a lease', async () => {
   const cluster = new Cluster({ '/shop/port': '80', '/shop/ca': CERTIFICATE, '/shop/name': 'shop', '/other': 'x' });
   cluster.put({ '/shop/up': 'web-1' }, cluster.grant(60n));
@@ -58,6 +64,7 @@ it.each([
   [bytes('/z'), Uint8Array.of(0xff), 'the value of /z is not UTF-8'],
   [Uint8Array.of(0xff), bytes('v'), 'is not UTF-8'],
   [bytes('kind'), bytes('Pod'), 'import would refuse the result'],
+  [bytes('BZh91AY'), bytes('v'), 'import would refuse the result'],
 ])(
   'export -w yaml refuses a key that import could not get back, before any output (case %#)',
   async (key, value, cause) => {
@@ -144,6 +151,32 @@ it.each(['--dry-run', '--yes'])(
     );
   },
 );
+
+it.each(['import --prune=/app/ --if-exists=replace', 'rollback /app/ --prefix --to-rev=301'])(
+  '%s sends no further request for --diff',
+  async (line) => {
+    const cluster = new Cluster(numbered('/app/', 300));
+    for (const key of Object.keys(numbered('/app/', 400))) cluster.put({ [key]: 'current' });
+    const file = JSON.stringify(numbered('/app/', 300));
+    const countRequests = async (flags: string) => {
+      let requests = 0;
+      cluster.before = () => void requests++;
+      const { out } = await cluster.run(`${line} --dry-run${flags}`, { stdin: file });
+      return { requests, shown: out.match(/^ {2}- current$/gm)?.length };
+    };
+    const { requests } = await countRequests('');
+    expect(requests).toBeLessThan(20);
+    expect(await countRequests(' --diff')).toEqual({ requests, shown: 400 });
+  },
+);
+
+it('import --diff shows an empty value that is replaced or deleted as a line', async () => {
+  const cluster = new Cluster({ '/app/a': '', '/app/b': '' });
+  const { out } = await cluster.run('import --prune=/app/ --if-exists=replace --dry-run --diff', {
+    stdin: '/app/a: x',
+  });
+  expect(out).toContain('~ /app/a\n  - \n  + x\n- /app/b\n  - \n');
+});
 
 it.each([
   [
