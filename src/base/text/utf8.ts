@@ -1,5 +1,4 @@
 import { isUtf8 } from 'node:buffer';
-import { asBuffer } from '../bytes.ts';
 
 /** The code point with which Go replaces invalid UTF-8. */
 export const replacementRune = 0xfffd;
@@ -16,7 +15,8 @@ export function utf8Encode(text: string): Uint8Array {
 /** Decodes bytes that are completely valid UTF-8; otherwise returns undefined. */
 export function utf8DecodeStrict(bytes: Uint8Array): string | undefined {
   if (!isUtf8(bytes)) return undefined;
-  return (Buffer.isBuffer(bytes) ? bytes : asBuffer(bytes)).toString();
+  // Buffer's methods take any Uint8Array, so no Buffer has to be created.
+  return Buffer.prototype.toString.call(bytes);
 }
 
 /**
