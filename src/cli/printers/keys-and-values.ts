@@ -1,6 +1,5 @@
 /** Turns the bytes of keys and values into text for people. */
-import { isUtf8 } from 'node:buffer';
-import { hexEscape, printable, quote, unprintable, utf8Decode } from '../../base/index.ts';
+import { hexEscape, printable, quote, unprintable, utf8DecodeStrict } from '../../base/index.ts';
 import type { Line, View } from './report.ts';
 
 /** Formats a key as one line of text. Quotes it only if it has control characters or is not valid UTF-8. */
@@ -11,8 +10,8 @@ export function keyText(key: Uint8Array, isHex: boolean): string {
 /** Formats a value like a key, but keeps its lines. */
 export function valueText(value: Uint8Array, isHex: boolean): string {
   if (isHex) return hexEscape(value);
-  if (!isUtf8(value)) return quote(value);
-  const text = utf8Decode(value);
+  const text = utf8DecodeStrict(value);
+  if (text === undefined) return quote(value);
   if (!unprintable.test(text)) return text;
   return quote(value).replace(/\\./g, (escape) => (escape === '\\n' ? '\\n\n' : escape));
 }

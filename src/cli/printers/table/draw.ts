@@ -6,10 +6,7 @@ import { displayWidth } from './width.ts';
 import { wrap } from './wrap.ts';
 
 /** A function stands for a text that is costly to make. It is called only if the text can still change the layout. */
-export type Cell = string | (() => string);
-type Rows = Iterable<readonly Cell[]>;
-
-const textOf = (cell: Cell = ''): string => (typeof cell === 'string' ? cell : cell());
+export type Cell = string | bigint | (() => string);
 
 /** The contents of a table. */
 export interface Listing<Text extends Cell = string> {
@@ -43,40 +40,50 @@ export function* draw(listing: Listing<Cell>, columns = Infinity, isAtShell?: ()
   const blocks = fit(usual.widths, columns);
   const narrow = blocks.length > 1 && listing.narrow && isAtShell?.() ? prepare(listing.narrow) : undefined;
   const whole = narrow && fitWhole(narrow.widths, narrow.isText, columns);
-  const { head, clean, widths, isText } = whole ? narrow : usual;
-  for (const block of whole ? [whole] : blocks)
-    yield* drawBlock(tighten(block, widths, head, clean), head, clean, isText);
+  const contents = whole ? narrow : usual;
+  for (const block of whole ? [whole] : blocks) yield* drawBlock(tighten(block, contents), contents);
 }
 
-function prepare({ head, rows, texts = [], urls = [] }: Listing<Cell>) {
+interface Contents {
+  readonly head: readonly string[];
+  readonly rows: Iterable<readonly Cell[]>;
+  /** For each column, whether it holds keys or values. */
+  readonly isText: readonly boolean[];
+  readonly widths: readonly ColumnWidths[];
+}
+
+function prepare({ head, rows, texts = [], urls = [] }: Listing<Cell>): Contents {
   const isText = head.map((title) => texts.includes(title));
-  const clean = {
-    *[Symbol.iterator]() {
-      for (const row of rows) yield row.map((cell, column) => (isText[column] === true ? cell : tidy(textOf(cell))));
-    },
-  };
-  return { head, clean, isText, widths: measure(head, clean, urls) };
-}
-
-function measure(head: readonly string[], rows: Rows, urls: readonly string[]): ColumnWidths[] {
-  const cells = head.map(() => 0);
-  for (const row of rows) {
-    row.forEach((cell, column) => {
-      const widest = cells[column] ?? 0;
-      if (widest < widestCell) cells[column] = Math.max(widest, displayWidth(textOf(cell)));
-    });
-  }
-  return head.map((title, column) => ({
+  const cells = widestCells(rows, isText);
+  const widths = head.map((title, column) => ({
     title: displayWidth(title),
     titleWord: Math.max(...title.split(' ').map(displayWidth)),
     cell: Math.min(cells[column] ?? 0, widestCell),
-    url: urls.includes(title) ? widestUrl(rows, column) : 0,
+    url: urls.includes(title) ? widestUrl(Array.from(rows, (row) => textOf(row[column], isText[column]))) : 0,
   }));
+  return { head, rows, isText, widths };
+}
+
+function widestCells(rows: Contents['rows'], isText: readonly boolean[]): number[] {
+  const widths = isText.map(() => 0);
+  for (const row of rows) {
+    for (let column = 0; column < widths.length; column++) {
+      const widest = widths[column] ?? 0;
+      if (widest < widestCell) widths[column] = Math.max(widest, displayWidth(textOf(row[column], isText[column])));
+    }
+  }
+  return widths;
 }
 
 /** A list of URLs is wrapped after a comma, so the comma counts too. */
-const widestUrl = (rows: Rows, column: number): number =>
-  Math.max(0, ...[...rows].flatMap((row) => textOf(row[column]).split(/\s|(?<=,)/)).map(displayWidth));
+const widestUrl = (cells: readonly string[]): number =>
+  Math.max(0, ...cells.flatMap((cell) => cell.split(/\s|(?<=,)/)).map(displayWidth));
+
+function textOf(cell: Cell = '', isText = false): string {
+  if (typeof cell === 'bigint') return String(cell);
+  const text = typeof cell === 'string' ? cell : cell();
+  return isText ? text : tidy(text);
+}
 
 /**
  * Trims each line of a cell and replaces tabs with spaces, because the table adds its own padding. Other control
@@ -90,7 +97,7 @@ function tidy(cell: string): string {
 }
 
 /** Shrinks narrowed columns to their longest wrapped line, which is often shorter than the assigned width. */
-function tighten(block: Block, natural: readonly ColumnWidths[], head: readonly string[], rows: Rows): Block {
+function tighten(block: Block, { head, rows, isText, widths: natural }: Contents): Block {
   const isNarrowed = ({ column, width }: Placed): boolean => {
     const { title = 0, cell = 0 } = natural[column] ?? {};
     return width < Math.max(title, cell);
@@ -100,13 +107,14 @@ function tighten(block: Block, natural: readonly ColumnWidths[], head: readonly 
   for (const row of rows) {
     block.forEach(({ column, width }, index) => {
       if ((used[index] ?? 0) >= width) return;
-      for (const line of wrap(textOf(row[column]), width)) used[index] = Math.max(used[index] ?? 0, displayWidth(line));
+      for (const line of wrap(textOf(row[column], isText[column]), width))
+        used[index] = Math.max(used[index] ?? 0, displayWidth(line));
     });
   }
   return block.map(({ column, width }, index) => ({ column, width: used[index] ?? width }));
 }
 
-function* drawBlock(block: Block, head: readonly string[], rows: Rows, isText: readonly boolean[]): Generator<string> {
+function* drawBlock(block: Block, { head, rows, isText }: Contents): Generator<string> {
   const { top, middle, bottom } = frame(block, head, isText);
   yield top;
   let between = middle;
@@ -142,17 +150,21 @@ function frame(
 }
 
 function drawRow(block: Block, row: readonly Cell[], isText: readonly boolean[]): string {
-  const cells = block.map(({ column, width }) => wrap(textOf(row[column]), width));
+  const cells = block.map(({ column, width }) => wrap(textOf(row[column], isText[column]), width));
   const height = cells.reduce((most, { length }) => Math.max(most, length), 1);
   let text = '';
   for (let line = 0; line < height; line++) {
-    text += '│';
-    block.forEach(({ column, width }, index) => {
+    let index = 0;
+    for (const { column, width } of block) {
       const content = cells[index]?.[line] ?? '';
-      const padding = ' '.repeat(Math.max(0, width - displayWidth(content)));
-      text += isText[column] === true ? ` ${content}${padding} │` : ` ${padding}${content} │`;
-    });
-    text += '\n';
+      const padding = spaces(Math.max(0, width - displayWidth(content)));
+      text += index++ === 0 ? '│ ' : ' │ ';
+      text += isText[column] === true ? content + padding : padding + content;
+    }
+    text += ' │\n';
   }
   return text;
 }
+
+const paddings: string[] = [];
+const spaces = (count: number): string => (paddings[count] ??= ' '.repeat(count));

@@ -94,9 +94,9 @@ export const ttlText = (seconds: bigint | undefined): string =>
 const kvCells = (kv: KeyValue, { isHex, valueOf }: How): Cell[] => [
   keyText(kv.key, isHex),
   () => valueOf(kv),
-  String(kv.create_revision),
-  String(kv.mod_revision),
-  String(kv.version),
+  kv.create_revision,
+  kv.mod_revision,
+  kv.version,
   kv.lease === 0n ? '' : hex16(kv.lease),
 ];
 

@@ -1,8 +1,12 @@
+import { collectGarbage } from '../../../base/process/garbage.ts';
 import type { PrinterOptions } from '../options.ts';
 import type { Sequence } from '../sequence.ts';
 import { printTo } from '../sink.ts';
 import { type Cell, draw, type Listing } from './draw.ts';
 import { wrappingWidth } from '../../io/audience.ts';
+
+/** The text of a long table would otherwise stay in memory until it is as large as the keys themselves. */
+const CHARACTERS_PER_COLLECTION = 24_000_000;
 
 /** Prints a table. */
 export type Show = (listing: Listing<Cell>) => void;
@@ -12,7 +16,14 @@ export function showTo(options: Pick<PrinterOptions, 'out' | 'columns' | 'lacksS
   const columns = wrappingWidth(options);
   return (listing) =>
     print((sink) => {
-      for (const part of draw(listing, columns, options.isAtShell)) sink.text(part);
+      let characters = 0;
+      for (const part of draw(listing, columns, options.isAtShell)) {
+        sink.text(part);
+        characters += part.length;
+        if (characters < CHARACTERS_PER_COLLECTION) continue;
+        collectGarbage();
+        characters = 0;
+      }
     });
 }
 

@@ -1,4 +1,4 @@
-import { displayWidth } from './width.ts';
+import { displayWidth, narrowLength } from './width.ts';
 
 /**
  * Wraps a text to lines of at most `width` characters. Breaks at a space, otherwise after a comma,
@@ -25,11 +25,11 @@ function fittingLength(text: string, width: number): number {
   let end = 0;
   let used = 0;
   while (end < text.length) {
-    const ascii = text.slice(end, end + Math.max(0, width - used)).search(/[^ -~]|$/);
-    const character = ascii > 0 ? '' : String.fromCodePoint(text.codePointAt(end) ?? 0);
-    used += ascii + displayWidth(character);
+    const narrow = narrowLength(text.slice(end, end + Math.max(0, width - used)));
+    const character = narrow > 0 ? '' : String.fromCodePoint(text.codePointAt(end) ?? 0);
+    used += narrow + displayWidth(character);
     if (used > width && end > 0) break;
-    end += ascii + character.length;
+    end += narrow + character.length;
   }
   return end;
 }

@@ -1,8 +1,9 @@
 import * as fc from 'fast-check';
+import stringWidth from 'string-width';
 import { describe, expect, it } from 'vitest';
 import { draw as parts, type Listing } from '../../../../src/cli/printers/table/draw.ts';
 import { fit } from '../../../../src/cli/printers/table/fit.ts';
-import { displayWidth } from '../../../../src/cli/printers/table/width.ts';
+import { displayWidth, narrowLength } from '../../../../src/cli/printers/table/width.ts';
 import { wrap } from '../../../../src/cli/printers/table/wrap.ts';
 
 const draw = (listing: Listing, columns?: number): string => [...parts(listing, columns)].join('');
@@ -23,6 +24,25 @@ describe('displayWidth', () => {
   for (const [text, width] of cases) {
     it(`the display width of ${JSON.stringify(text)} is ${width}`, () => expect(displayWidth(text)).toBe(width));
   }
+
+  const narrow = Array.from({ length: 0x10000 }, (_, code) => String.fromCharCode(code)).filter(narrowLength);
+
+  it('string-width gives one column to each character that is measured without it', () => {
+    expect(narrow).toEqual(expect.arrayContaining(Array.from('az~éßłΩЖёї«—…№')));
+    expect(narrow.filter((character) => stringWidth(`${character}${character}я`) !== 3)).toEqual([]);
+  });
+
+  it('a mixed text has the width that string-width gives it', async () => {
+    const joining = ['\u0301', '\u0483', '\u0600', '\u200d', '\ufe0f', '\ufe0f\u20e3', '\u{1f3fd}', '\u00ad', '\u0e33'];
+    const piece = fc.constantFrom(...joining, '1', '#', '©', '®', 'word', 'слово', '日', 'か', '한', '😀', '🇺', '\t');
+    await fc.assert(
+      fc.property(fc.array(fc.oneof(piece, fc.constantFrom(...narrow))), (pieces) => {
+        const text = pieces.join('');
+        expect(displayWidth(text)).toBe(stringWidth(text));
+      }),
+      { numRuns: 1000 },
+    );
+  });
 });
 
 describe('wrap', () => {
