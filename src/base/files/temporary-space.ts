@@ -321,7 +321,9 @@ function applyCipher(key: Uint8Array, bytes: Uint8Array, position: number): Uint
   const counter = Buffer.alloc(AES_BLOCK_BYTES);
   counter.writeBigUInt64BE(BigInt(Math.floor(position / AES_BLOCK_BYTES)), AES_BLOCK_BYTES / 2);
   const cipher = builtins.crypto.createCipheriv('aes-256-ctr', key, counter);
-  cipher.update(counter.subarray(0, position % AES_BLOCK_BYTES));
+  const skipped = position % AES_BLOCK_BYTES;
+  // Even an empty update takes a third of the time for a database's page.
+  if (skipped > 0) cipher.update(counter.subarray(0, skipped));
   return cipher.update(bytes);
 }
 
