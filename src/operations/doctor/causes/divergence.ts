@@ -21,9 +21,6 @@ import { filterAsync } from '../lists.ts';
 const saveEach = (): Fix =>
   phrase`save a snapshot of each member with ${inline(etcdctl`snapshot save FILE --only-endpoints=URL`)}`;
 
-const chooseSnapshot = (): Fix =>
-  phrase`${saveEach()}, and remove no member, because no majority is known to have the right data. Choose the right snapshot, and restore it on all members: ${bare(etcdctl`help recovery`)}`;
-
 /** A member that differs is replaced only if a majority of all voters is known to agree. */
 async function differentData(facts: Facts, { groups }: HashDifference, text: string): Promise<Detection> {
   const states = await answeringStates(facts);
@@ -45,7 +42,7 @@ async function differentData(facts: Facts, { groups }: HashDifference, text: str
     agreeing.map(({ member }) => member),
   );
   if (odd === undefined || sound === undefined || !access.hasQuorum || !isMajority) {
-    const fix = chooseSnapshot();
+    const fix = phrase`${saveEach()}, and remove no member, because no majority is known to have the right data. Choose the right snapshot, and restore it on all members: ${bare(etcdctl`help recovery`)}`;
     const names = listSome(dropping.map(({ member }) => memberName(member)));
     return { text: names ? `${text}. ${names} did not apply a new entry, as after a log was deleted` : text, fix };
   }
@@ -74,12 +71,8 @@ const sameLog = (gap: Gap): Detection => ({
 });
 
 async function fromHashes(facts: Facts): Promise<Detections> {
-  const { difference, missing = [] } = (await memberHashes(facts)) ?? {};
-  // A hash that has timed out may still show the member that differs, which is no reason to restore all members.
-  if (difference === undefined && missing.length > 0) return when(gapsForHash, 'same-log', sameLog)(facts);
-  // Members that have compacted at different revisions have no hashes to compare, so asking again would not help.
-  if (difference === undefined)
-    return when(gapsForHash, 'same-log', (gap) => ({ ...sameLog(gap), fix: chooseSnapshot() }))(facts);
+  const { difference } = (await memberHashes(facts)) ?? {};
+  if (difference === undefined) return when(gapsForHash, 'same-log', sameLog)(facts);
   const { groups } = difference;
   const list = groups.map((group) => `${group.map(({ member }) => memberName(member)).join(', ')}: ${group[0].hash}`);
   const revisions = [...new Set(groups.map(([{ revision }]) => String(revision)))];

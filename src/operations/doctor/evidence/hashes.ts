@@ -42,14 +42,15 @@ export const memberHashes = derived(async (facts): Promise<(Reading & { differen
 const groupsOf = (hashes: readonly MemberHash[]): HashDifference['groups'] =>
   [...groupBy(hashes, ({ hash, revision }) => `${hash} ${revision}`).values()].toSorted((a, b) => b.length - a.length);
 
-/** Whether all hashes begin at the same compaction, and no member has applied a write since it gave its status. */
+/**
+ * Whether no member has applied a write since it gave its status. The compactions may differ, because a member that is at
+ * a lower revision refuses a compaction that the other members accept.
+ */
 async function isUnchanged(facts: Facts, { hashes }: Reading): Promise<boolean> {
   const revisions = new Map(
     (await answeringStates(facts)).map(({ member, status }) => [member.ID, revisionOf(status)]),
   );
-  return hashes.every(
-    (each) => each.revision === revisions.get(each.member.ID) && each.compacted === hashes[0]?.compacted,
-  );
+  return hashes.every((each) => each.revision === revisions.get(each.member.ID));
 }
 
 const textOf = (all: readonly MemberHash[]): string => all.map(({ member, hash }) => `${member.ID} ${hash}`).join();

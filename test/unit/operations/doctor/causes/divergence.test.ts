@@ -28,9 +28,24 @@ describeCause('data-differ', {
       }),
       { ...fails('m3'), check: 'hash', fix: expect.stringContaining('remove no member yet') },
     ],
-    'a lower revision after the same log': [
-      withThird(up(3, oneRevisionBack)),
-      { ...fails('m3'), check: 'hash', fix: expect.stringContaining('help recovery') },
+    'a lower revision after the same log': [withThird(up(3, oneRevisionBack)), { ...fails('m3'), check: 'hash' }],
+    'a lower revision after the same log, which has made that member miss a compaction': [
+      withThird(up(3, oneRevisionBack), {
+        hashes: async () =>
+          [1, 2, 3].map((number) => ({
+            member: memberOf(number),
+            value: HashKVResponse.fromPartial(
+              number === 3
+                ? { hash: 8, ...oneRevisionBack }
+                : { hash: 7, compact_revision: 500n, header: { revision: 500n } },
+            ),
+          })),
+      }),
+      {
+        level: 'fail',
+        check: 'hash',
+        fix: expect.stringContaining('Then replace m3, which differs from the majority'),
+      },
     ],
   },
   ignores: {
