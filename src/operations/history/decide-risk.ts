@@ -19,8 +19,8 @@ export interface RiskEvidence extends Standing {
  */
 export type FileRisk = 'none' | 'not-compared' | 'doubt' | 'choice';
 
-const hasAnotherHistory = ({ answer, isForgotten, canServe }: RiskEvidence): boolean =>
-  answer === 'lacks' || (isForgotten && canServe);
+const hasAnotherHistory = ({ answer, isForgotten, hasRemovedListed, canServe }: RiskEvidence): boolean =>
+  answer === 'lacks' || ((isForgotten || hasRemovedListed) && canServe);
 
 function isInDoubt({ missing, obstacle, departure, isUnusedRestore }: RiskEvidence): boolean {
   if (missing === 'all-keys') return true;

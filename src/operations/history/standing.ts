@@ -25,6 +25,8 @@ export interface Standing {
   readonly departure: 'removed' | 'maybe-dropped' | undefined;
   /** The files list no other member, so they may have writes that were never sent to another member. */
   readonly hasRunAlone: boolean;
+  /** The files have removed a member that the cluster lists, as after `--force-new-cluster`. */
+  readonly hasRemovedListed: boolean;
   /** The files were restored from a snapshot, and no leader has reached them since. */
   readonly isUnusedRestore: boolean;
 }
@@ -64,6 +66,7 @@ export function standingOf({ stored, storedList, other, entry }: Views): Standin
     hasFormed: other !== undefined && hasFormed(other),
     departure: files && listed === undefined ? departure : undefined,
     hasRunAlone: own !== undefined && members.length === 1,
+    hasRemovedListed: other?.members.some(({ ID }) => removedIds.includes(formatId(ID))) === true,
     isUnusedRestore,
   };
 }

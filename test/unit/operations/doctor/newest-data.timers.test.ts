@@ -155,6 +155,11 @@ it.each([
   ['has one peer left, beside a peer that was added again', peersList([memberOf(2), addedAgain]), MAYBE_DROPPED],
   ['was forced to run alone, and is still listed', { data: logged({ members: [memberOf(1)] }) }, ALWAYS_A_CHOICE],
   [
+    'was forced to run alone, and has added a new member',
+    { data: logged({ members: [memberOf(1), memberOf(4)], removedIds: ['2', '3'] }) },
+    ALWAYS_A_CHOICE,
+  ],
+  [
     'has seen the removal of the ID that a restore has brought back',
     { ...peersList([unstarted(11n, ''), ...three.slice(1)]), data: logged({ removedIds: ['b'] }) },
     ['choice', 'choice', 'choice', 'aside', 'choice'],
