@@ -78,10 +78,14 @@ export async function rotate(
       });
     }
   }
-  // A series whose backups are all damaged cannot be continued, and would only be reported as another history.
-  const [last] = rules.size === 1 ? histories.backupsOf(saved.history - 1) : [];
-  if (last !== undefined && !(await histories.isIntact(last))) warnings.push(...damageWarnings(histories, last));
-  const unopened = new Set(histories.gaps.keys().map(({ path }) => path));
+  // A series whose backups are all damaged cannot be continued. That is no sign of another history.
+  const damaged: BackupFile[] = [];
+  for (const file of histories.backupsOf(saved.history - 1)) {
+    if (await histories.isIntact(file)) break;
+    damaged.push(file);
+    warnings.push(...damageWarnings(histories, file));
+  }
+  const unopened = new Set([...histories.gaps.keys(), ...damaged].map(({ path }) => path));
   const others = earlier.filter(({ history, path }) => history !== saved.history && !unopened.has(path));
   return { removed, warnings: [...otherHistoryWarnings(others), ...gapWarnings(histories), ...warnings] };
 }

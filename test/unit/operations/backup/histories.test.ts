@@ -153,6 +153,15 @@ it.each([
   expect(bench.names()).toEqual(['r4', 'r5', 'r6']);
 });
 
+it('if the only backup is damaged, each later save says so, and none blames a restore', async () => {
+  const { path } = await bench.save('a=1');
+  bench.files.put(path, flipped(bench.files.bytes(path)));
+  for (const changes of ['a=1 a=2', 'a=1 a=2 a=3'])
+    expect((await bench.save(changes, 2)).warnings).toEqual([
+      warningOf(`${path} is damaged or unreadable: it was not removed, and does not count as a backup`),
+    ]);
+});
+
 it('backup rotation keeps backups that it has no permission to read', async () => {
   const old = await bench.save('a=1');
   await bench.save('a=1 a=2');
