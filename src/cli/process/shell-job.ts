@@ -19,14 +19,15 @@ const SHELL = /^-?(sh|ash|bash|rbash|dash|busybox|zsh|m?ksh|t?csh|fish|nu|pwsh|e
 /** `-c`, also among other letters, as in `bash -ic`. bash accepts its long options with one dash too. */
 const COMMAND_OPTION = /^(-(?!norc$|rcfile$|restricted$)[a-zA-Z]*c[a-zA-Z]*$|--commands?(=|$))/;
 
-/** The words after such an option prepare an interactive shell, as in an editor's terminal. */
-const STARTUP_OPTION = /^(--?(rcfile|init-file|init-command|execute|config)|-C)$/;
+/** The words after such an option name no script. They prepare an interactive shell, as in an editor's terminal. */
+const STARTUP_OPTION = /^(--?(rcfile|init-file|init-command|execute|config|emulate|features)|-[Cs])$/;
 
 /** `bash -ic` may replace itself by its last command, whose parent is then the shell that runs the script's file. */
 function runsScript(args: readonly string[]): boolean {
   if (args.some((arg) => COMMAND_OPTION.test(arg))) return true;
   const isFile = (arg: string, at: number): boolean => /^[^-+]/.test(arg) && !/^[-+]\w*[oO]$/.test(args[at - 1] ?? '');
-  return args.some(isFile) && !args.some((arg) => STARTUP_OPTION.test(arg));
+  // busybox takes the name of its shell as an argument.
+  return args.some((arg, at) => isFile(arg, at) && !SHELL.test(arg)) && !args.some((arg) => STARTUP_OPTION.test(arg));
 }
 
 /**
