@@ -125,10 +125,11 @@ export class AuthStore {
     throw etcdErrors.authFailed();
   }
 
-  /** Unlike `checkPassword`, this also works while authentication is off. */
-  async isRootPassword(password: string): Promise<boolean> {
+  /** Whether root has this password, and no other user has the role root. */
+  async isOnlyAdminPassword(password: string): Promise<boolean> {
     const root = this.#state.user(ROOT_USER);
-    return root !== undefined && (await isPassword(password, root.password));
+    const admins = this.#state.userNames().filter((name) => this.#state.user(name)?.roles.includes(ROOT_ROLE));
+    return root !== undefined && admins.length === 1 && (await isPassword(password, root.password));
   }
 
   /** Returns the request to propose for a new user, with a hash instead of the password. @throws passwordTooLong */

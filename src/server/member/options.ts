@@ -94,8 +94,8 @@ export interface MemberOptions {
   /** Pause between two compaction batches. Default: 10. */
   readonly compactionPauseMs?: number;
   /**
-   * A password of root that nobody will know after this run. While root has it, the snapshots for clients have neither
-   * root nor authentication, because nobody could log in to the restored cluster.
+   * A password of root that nobody will know after this run. While root has it and is the only administrator, the
+   * snapshots for clients have neither root nor authentication, because nobody could manage the restored cluster.
    */
   readonly unsavedPassword?: string | undefined;
   /**

@@ -261,6 +261,11 @@ describe('a sandbox with the keys of a snapshot', () => {
     },
   );
 
+  it('a snapshot keeps the authentication after the user has added an administrator', async () => {
+    const saved = await savedAuth({}, 'user add admin:pw', 'user grant-role admin root');
+    expect(saved).toEqual({ isEnabled: true, users: ['admin', 'root'], roles: ['root'] });
+  });
+
   it("a snapshot keeps the authentication after the user has set root's password", async () => {
     const saved = await savedAuth({}, 'user passwd root --interactive=false');
     expect(saved).toEqual({ isEnabled: true, users: ['root'], roles: ['root'] });

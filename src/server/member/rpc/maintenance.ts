@@ -73,7 +73,8 @@ export function maintenanceApi(context: RpcContext, storage: MemberStorage): Mem
       context.refuseStopped();
       await context.checkAdmin(caller);
       const { unsavedPassword } = core.limits;
-      const withoutRoot = unsavedPassword !== undefined && (await context.state.auth.isRootPassword(unsavedPassword));
+      const withoutRoot =
+        unsavedPassword !== undefined && (await context.state.auth.isOnlyAdminPassword(unsavedPassword));
       const version = context.state.storageVersion;
       const sinceMs = core.clock.nowMs();
       const image = await storage.makeImage(context.state.captures({ withoutRoot }));
