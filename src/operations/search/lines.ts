@@ -35,8 +35,10 @@ function base64Field({ apiVersion, kind }: JsonObject): string | undefined {
 
 /** A template of a Secret may have a placeholder where a Secret has base64. */
 function fromBase64(value: JsonValue): Buffer | undefined {
-  const bytes = typeof value === 'string' ? Buffer.from(value, 'base64') : undefined;
-  return bytes?.toString('base64') === value ? bytes : undefined;
+  if (typeof value !== 'string') return undefined;
+  const bytes = Buffer.from(value, 'base64');
+  // Kubernetes ignores line breaks, which the program base64 writes.
+  return bytes.toString('base64') === value.replaceAll(/[\r\n]/g, '') ? bytes : undefined;
 }
 
 /**

@@ -82,6 +82,11 @@ it('the plain text in a template of a Secret is found', async () => {
   expect((await grep('PASSWORD|payments')).out).toBe('/a: spec.data.password\n/a: spec.data.metadata.team\n');
 });
 
+it("a Secret's base64 may have line breaks", async () => {
+  const { grep } = await start({ '/a': object('Secret', { data: { password: 'aHVu\ndGVyMg==\n' } }) });
+  expect((await grep('hunter2')).out).toBe('/a: data.password\n');
+});
+
 it('a prefix without keys is reported, and is not repeated', async () => {
   const { grep } = await start({ '/app/password': 'hunter2' });
   const { code, err } = await grep('--prefix', '/app/', 'hunter2');
