@@ -5,11 +5,14 @@
 import { equalBytes, printable, quote } from '../../base/index.ts';
 
 const SLASH = 0x2f;
+const COLON = 0x3a;
 const MAX_EXAMPLES = 3;
 
 export const isFolder = (key: Uint8Array): boolean => key.at(-1) === SLASH;
 
-const hasDoubledSlash = (prefix: Uint8Array): boolean => isFolder(prefix) && prefix.at(-2) === SLASH;
+/** The slashes after a scheme, as in `config://`, are meant. */
+const hasDoubledSlash = (prefix: Uint8Array): boolean =>
+  isFolder(prefix) && prefix.at(-2) === SLASH && prefix.at(-3) !== COLON;
 
 export const asFolder = (key: Uint8Array): Uint8Array =>
   key.length === 0 || isFolder(key) ? key : Buffer.concat([key, Uint8Array.of(SLASH)]);

@@ -65,6 +65,12 @@ describe.each(['cp', 'mv', 'import'])('%s', (command) => {
     });
   });
 
+  it('a new prefix may end with the two slashes of a scheme', async () => {
+    const cluster = new Cluster(keys);
+    expect(await cluster.run(`${lineOf('/pg/', 'config://')} --yes`)).toMatchObject({ code: 0 });
+    expect(cluster.keys()).toMatchObject(numbered('config://', 4));
+  });
+
   it('a new prefix that ends with two slashes needs --allow-partial-names', async () => {
     const cluster = new Cluster(keys);
     const line = lineOf('/pg/', '/main//');
