@@ -85,7 +85,7 @@ const STOP = /\bstop etcd (with|by moving)/;
 const START =
   /\b(start etcd with `|let the kubelet start|move (the|its) manifest back|find out what kills etcd|wait for its next start)/;
 const RESTART = /\brestart etcd (with|by moving)/;
-const LOOP_ENDS = /The loop counts as over once etcd has run for (\d+) seconds/;
+const LOOP_ENDS = /The loop counts as over once etcd has run for (\d+) (second|minute)/;
 const CHANGE = /^(mv |etcdctl member (add|replace|update) )/;
 
 /** The part of a fix that applies. The operator knows that no restore is under way, and that the disks are mounted. */
@@ -136,7 +136,9 @@ export async function follow(site: Site, screen: Screen): Promise<string | undef
   machine.host.flags = { ...machine.host.flags, ...editsIn(steps) };
   if (START.test(steps) || RESTART.test(steps) || replacement) machine.start();
   await site.serving();
-  await sleep(1000 * Number(LOOP_ENDS.exec(steps)?.[1] ?? 0));
+  const [, count, unit] = LOOP_ENDS.exec(steps) ?? [];
+  // The screen rounds the time.
+  if (count !== undefined) await sleep((Number(count) + 0.5) * (unit === 'minute' ? 60_000 : 1000));
   if (replacement === undefined) return undefined;
   if (!machine.isRunning) replacement.io.interrupt('SIGINT');
   return (await replacement.ended) === 0 ? undefined : replacement.io.err();
