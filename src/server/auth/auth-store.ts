@@ -125,7 +125,7 @@ export class AuthStore {
     throw etcdErrors.authFailed();
   }
 
-  /** Whether root has this password, and no other user has the role root. */
+  /** Whether root has this password, and no other user has the role root. It also works while authentication is off. */
   async isOnlyAdminPassword(password: string): Promise<boolean> {
     const root = this.#state.user(ROOT_USER);
     const admins = this.#state.userNames().filter((name) => this.#state.user(name)?.roles.includes(ROOT_ROLE));
