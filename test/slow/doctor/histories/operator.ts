@@ -100,6 +100,7 @@ export function hasSteps(screen: Screen): boolean {
   const [steps, hosts] = [stepsOf(screen), hostsIn(screen.fix)];
   if (screen.isOk || (hosts.length > 0 && !hosts.includes(screen.machine.name))) return false;
   if (/if it has had data|LOG-FOLDER|find out why etcd is down|wait until .* back/.test(screen.fix)) return false;
+  if (LOOP_ENDS.test(steps)) return true;
   return START.test(steps) || RESTART.test(steps) || commandsOf(steps).some((command) => CHANGE.test(command));
 }
 
