@@ -57,6 +57,9 @@ export function standingOf({ stored, storedList, other, entry }: Views): Standin
   const isAddedAgain = entry?.name === '' && entry.ID !== files?.memberId && !removedIds.includes(formatId(entry.ID));
   // `--force-new-cluster` keeps a single member, and a member that comes back gets a new ID. So two old IDs rule it out.
   const departure = members.filter(({ ID }) => listedWith(ID)).length < 2 ? 'maybe-dropped' : 'removed';
+  // A restore by etcd 3.3 keeps the removed IDs, although it may bring such an ID back.
+  const isRemoved = ({ ID }: Member): boolean =>
+    removedIds.includes(formatId(ID)) && !members.some((each) => each.ID === ID);
   return {
     isKnown: files
       ? files.clusterId === other?.clusterId && (entry === undefined || isEntryStarted || isAddedAgain)
@@ -66,7 +69,7 @@ export function standingOf({ stored, storedList, other, entry }: Views): Standin
     hasFormed: other !== undefined && hasFormed(other),
     departure: files && listed === undefined ? departure : undefined,
     hasRunAlone: own !== undefined && members.length === 1,
-    hasRemovedListed: other?.members.some(({ ID }) => removedIds.includes(formatId(ID))) === true,
+    hasRemovedListed: other?.members.some(isRemoved) === true,
     isUnusedRestore,
   };
 }

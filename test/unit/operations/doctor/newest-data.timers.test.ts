@@ -160,6 +160,11 @@ it.each([
     ALWAYS_A_CHOICE,
   ],
   [
+    'lists an ID that it also has as removed, as after a restore by etcd 3.3',
+    { data: logged({ removedIds: ['3'] }) },
+    ['start', 'doubt, start', 'doubt, start', 'start', 'login'],
+  ],
+  [
     'has seen the removal of the ID that a restore has brought back',
     { ...peersList([unstarted(11n, ''), ...three.slice(1)]), data: logged({ removedIds: ['b'] }) },
     ['choice', 'choice', 'choice', 'aside', 'choice'],
