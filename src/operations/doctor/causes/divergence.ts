@@ -72,7 +72,8 @@ const sameLog = (gap: Gap): Detection => ({
 
 async function fromHashes(facts: Facts): Promise<Detections> {
   const { difference } = (await memberHashes(facts)) ?? {};
-  if (difference === undefined) return when(gapsForHash, 'same-log', sameLog)(facts);
+  const fix = phrase`${saveEach()}, and remove no member yet. The hashes could not be compared, so run this check again while no client writes, with a longer --command-timeout`;
+  if (difference === undefined) return when(gapsForHash, 'same-log', (gap) => ({ ...sameLog(gap), fix }))(facts);
   const { groups } = difference;
   const list = groups.map((group) => `${group.map(({ member }) => memberName(member)).join(', ')}: ${group[0].hash}`);
   const revisions = [...new Set(groups.map(([{ revision }]) => String(revision)))];
