@@ -27,7 +27,8 @@ function runsScript(args: readonly string[]): boolean {
   if (args.some((arg) => COMMAND_OPTION.test(arg))) return true;
   const isFile = (arg: string, at: number): boolean => /^[^-+]/.test(arg) && !/^[-+]\w*[oO]$/.test(args[at - 1] ?? '');
   // busybox takes the name of its shell as an argument.
-  return args.some((arg, at) => isFile(arg, at) && !SHELL.test(arg)) && !args.some((arg) => STARTUP_OPTION.test(arg));
+  const file = args.findIndex((arg, at) => isFile(arg, at) && !SHELL.test(arg));
+  return file >= 0 && !args.slice(0, file).some((arg) => STARTUP_OPTION.test(arg));
 }
 
 /**

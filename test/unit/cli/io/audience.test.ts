@@ -135,6 +135,7 @@ describe('the test for an interactive shell', () => {
     ['--emulate sh', true],
     ['--features qmark-noglob', true],
     ['sh check.sh', false],
+    ['-i deploy.sh -s prod --config x', false],
     ['-ic e', false],
     ['-i -c e', false],
     ['--rcfile aliases -ic e', false],
