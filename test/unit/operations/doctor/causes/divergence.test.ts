@@ -28,7 +28,10 @@ describeCause('data-differ', {
       }),
       { ...fails('m3'), check: 'hash', fix: expect.stringContaining('remove no member yet') },
     ],
-    'a lower revision after the same log': [withThird(up(3, oneRevisionBack)), { ...fails('m3'), check: 'hash' }],
+    'a lower revision after the same log': [
+      withThird(up(3, oneRevisionBack)),
+      { ...fails('m3'), check: 'hash', fix: expect.stringContaining('again while no client writes') },
+    ],
     'a lower revision after the same log, which has made that member miss a compaction': [
       withThird(up(3, oneRevisionBack), {
         hashes: async () =>
