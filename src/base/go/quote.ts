@@ -1,6 +1,7 @@
 import { isPrint } from './print.ts';
 import { isRune, replacementRune, runeAt, runeLength, utf8DecodeValid, utf8Encode } from '../text/utf8.ts';
 
+const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
 const HEX_DIGITS = '0123456789abcdef';
 /** The maximum length of the escape sequence for one byte: `\xNN`. */
@@ -24,14 +25,16 @@ let scratch = new Uint8Array(0);
 export function quote(value: Uint8Array | string): string {
   if (typeof value === 'string' && /^[ !#-[\]-~]*$/.test(value)) return `"${value}"`;
   const bytes = typeof value === 'string' ? utf8Encode(value) : value;
-  if (scratch.length < bytes.length * MAX_ESCAPE_BYTES) scratch = new Uint8Array(bytes.length * MAX_ESCAPE_BYTES);
+  const most = bytes.length * MAX_ESCAPE_BYTES + 2;
+  if (scratch.length < most) scratch = new Uint8Array(most);
   const to = scratch;
   let end = 0;
+  to[end++] = QUOTE;
   for (let at = 0; at < bytes.length;) {
     const byte = bytes[at] ?? 0;
     const rune = byte < 0x80 ? byte : runeAt(bytes, at);
     if (byte >= 0x20 && byte < 0x7f) {
-      if (byte === 0x22 || byte === BACKSLASH) to[end++] = BACKSLASH;
+      if (byte === QUOTE || byte === BACKSLASH) to[end++] = BACKSLASH;
       to[end++] = byte;
       at++;
     } else if (byte >= BELL && byte <= CARRIAGE_RETURN) {
@@ -51,7 +54,8 @@ export function quote(value: Uint8Array | string): string {
       at += runeLength(rune);
     }
   }
-  return `"${utf8DecodeValid(to.subarray(0, end))}"`;
+  to[end++] = QUOTE;
+  return utf8DecodeValid(to.subarray(0, end));
 }
 
 /** Go's %q for a rune: returns a single-quoted character literal. An invalid code point becomes U+FFFD. */
