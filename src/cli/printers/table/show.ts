@@ -5,8 +5,11 @@ import { printTo } from '../sink.ts';
 import { type Cell, draw, type Listing } from './draw.ts';
 import { wrappingWidth } from '../../io/audience.ts';
 
-/** The text of a long table would otherwise stay in memory until it is as large as the keys themselves. */
-const CHARACTERS_PER_COLLECTION = 24_000_000;
+/**
+ * The printed text of a long table would stay in memory until it is larger than the keys themselves. Collecting it takes
+ * time, which is worthwhile only after `first` characters.
+ */
+const CHARACTERS_PER_COLLECTION = { first: 50_000_000, later: 4_000_000 };
 
 /** Prints a table. */
 export type Show = (listing: Listing<Cell>) => void;
@@ -16,13 +19,13 @@ export function showTo(options: Pick<PrinterOptions, 'out' | 'columns' | 'lacksS
   const columns = wrappingWidth(options);
   return (listing) =>
     print((sink) => {
-      let characters = 0;
+      let untilCollection = CHARACTERS_PER_COLLECTION.first;
       for (const part of draw(listing, columns, options.isAtShell)) {
         sink.text(part);
-        characters += part.length;
-        if (characters < CHARACTERS_PER_COLLECTION) continue;
+        untilCollection -= part.length;
+        if (untilCollection > 0) continue;
         collectGarbage();
-        characters = 0;
+        untilCollection = CHARACTERS_PER_COLLECTION.later;
       }
     });
 }
