@@ -231,7 +231,7 @@ function precedesEnd({ stopped, failed }: LoggedMember, event: LogEvent): boolea
   const run = failed ?? (stopped?.end.kind === 'planned' ? undefined : stopped?.logged);
   if (run === undefined || ('event' in run.ending && run.ending.event !== undefined)) return false;
   const { per } = ruleOf(event);
-  const isHarmless = per === 'caller' || event.code === 'clock-differs' || event.code === 'force-new-cluster';
+  const isHarmless = per === 'caller' || ['clock-differs', 'force-new-cluster', 'wrong-cluster'].includes(event.code);
   if (!run.events.includes(event) || isSideEffect(event) || isHarmless) return false;
   return !((run.last.timeMs ?? 0) - (event.last.timeMs ?? Number.NaN) > LEAD_MS);
 }

@@ -142,6 +142,14 @@ const FURTHER: readonly Case[] = [
     onKubeadm({ kind: 'restore with the old IDs', on: [2, 3] }, { kind: 'wipe', on: [1, 2] }),
     'choice',
   ],
+  [
+    'all members are down, and their logs end with a cluster ID mismatch',
+    onKubeadm(
+      { kind: 'restore without the others', on: [2], starts: true },
+      { kind: 'restore without the others', on: [1], afterPowerCut: true },
+    ),
+    'choice',
+  ],
   ['the log of a member was deleted', onKubeadm({ kind: 'delete the log', on: [3], starts: true }), 'healthy'],
 ];
 

@@ -96,7 +96,7 @@ class Visit {
   async #readWith(machine: Machine, ...flags: string[]): Promise<Screen> {
     const screen = await this.#read(this.#site, machine, flags);
     const asksForLogin = (hasSteps(screen) || asksToChoose(screen) ? screen.fix : screen.text).includes('--user');
-    if (screen.isOk || !this.#history.hasAuth || !asksForLogin) return screen;
+    if (!this.#history.hasAuth || !asksForLogin) return screen;
     this.diary.push(`--- on ${machine.name}, without a login\n${screen.text}`);
     return this.#read(this.#site, machine, [...flags, LOGIN]);
   }

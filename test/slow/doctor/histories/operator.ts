@@ -81,10 +81,11 @@ export const asksToChoose = ({ fix }: Screen): boolean =>
   /help recovery|(save and|then) compare/.test(fix.replace(/If it cannot run (there|at that peer URL), .*/, ''));
 
 const STOP = /\bstop etcd (with|by moving)/;
-/** The kubelet starts etcd by itself once nothing kills it any more. */
+/** The kubelet starts etcd by itself once the obstacle is gone. */
 const START =
-  /\b(start etcd with `|let the kubelet start|move (the|its) manifest back|find out what kills etcd|wait for its next start)/;
+  /\b(start etcd with `|let the kubelet start|move (the|its) manifest back|find out what kills etcd|wait for its next start|need a quorum first)/;
 const RESTART = /\brestart etcd (with|by moving)/;
+const RESTART_THERE = 'restart etcd there';
 const LOOP_ENDS = /The loop counts as over once etcd has run for (\d+) (second|minute)/;
 const CHANGE = /^(mv |etcdctl member (add|replace|update) )/;
 
@@ -100,7 +101,7 @@ export function hasSteps(screen: Screen): boolean {
   const [steps, hosts] = [stepsOf(screen), hostsIn(screen.fix)];
   if (screen.isOk || (hosts.length > 0 && !hosts.includes(screen.machine.name))) return false;
   if (/if it has had data|LOG-FOLDER|find out why etcd is down|wait until .* back/.test(screen.fix)) return false;
-  if (LOOP_ENDS.test(steps)) return true;
+  if (LOOP_ENDS.test(steps) || steps.startsWith(RESTART_THERE)) return true;
   return START.test(steps) || RESTART.test(steps) || commandsOf(steps).some((command) => CHANGE.test(command));
 }
 
@@ -118,6 +119,11 @@ async function prepareHost(site: Site, screen: Screen): Promise<Machine> {
 /** Carries out the steps of a fix. Returns the output of a command that has failed. */
 export async function follow(site: Site, screen: Screen): Promise<string | undefined> {
   const [machine, steps] = [await prepareHost(site, screen), stepsOf(screen)];
+  if (steps.startsWith(RESTART_THERE)) {
+    const failing = site.machines.find(({ name }) => name === /^FAIL +(\w+):/m.exec(screen.text)?.[1]);
+    await failing?.stopAsTold(undefined);
+    failing?.start();
+  }
   if (STOP.test(steps) || RESTART.test(steps)) await machine.stopAsTold(/\.stopped/.exec(steps)?.[0]);
   let replacement: ReturnType<typeof startTool> | undefined;
   for (const command of commandsOf(steps).filter((each) => CHANGE.test(each))) {

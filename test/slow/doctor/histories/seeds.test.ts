@@ -26,5 +26,8 @@ for (const release of new Set([...found.slice(0, 1), ...found.slice(-1)]))
       const { ending, faults, diary, doubts } = await judge(release, history);
       endings.push(`${release.series} ${faults.length > 0 ? 'failed' : ending}${doubts > 0 ? ' after a doubt' : ''}`);
       const smallest = faults.length > 0 ? await shrink(release, history) : history;
-      expect(faults, `${diary.join('\n')}\nadd to cases.gate.test.ts: ${JSON.stringify(smallest)}`).toEqual([]);
+      expect(
+        faults,
+        `${[...diary, ...faults].join('\n')}\nadd to cases.gate.test.ts: ${JSON.stringify(smallest)}`,
+      ).toEqual([]);
     });

@@ -118,7 +118,7 @@ async function surveyNode(facts: Facts, node: LocalNode): Promise<Situation> {
   // With --endpoints, the other checks have already queried other members, so reuse their answers.
   const given = own ? [] : answering.map(({ member }) => ({ url: member.peerURLs[0] ?? '', list: cluster }));
   const related = given.filter(({ list }) => rankOf(self, list) > 0 || stored?.kind === 'empty');
-  const other = chooseCluster(self, [...accounts, ...related]);
+  const other = chooseCluster(self, [...accounts.filter((each) => !isFromRemoved(each, known)), ...related]);
   const subject = localSubject(facts, node);
   return {
     subject,
@@ -185,6 +185,12 @@ async function askPeers(node: LocalNode, urls: readonly string[], ownUrls: reado
   const second = await round(peerUrlsOf(lists.flat()));
   return { asked: [...asked], failures, accounts: [...first, ...second] };
 }
+
+/** A removed member that still runs lists only the other members. If one is left, that member seems to have answered. */
+const isFromRemoved = ({ url, list: { members } }: PeerReport, known: readonly Member[]): boolean =>
+  members.length === 1 &&
+  known.some(({ ID }) => ID === members[0]?.ID) &&
+  known.some(({ ID, peerURLs }) => ID !== members[0]?.ID && peerURLs.includes(url));
 
 /** How closely a cluster is related to this member; 0 if nothing relates them. */
 function rankOf({ stored, advertised }: Self, { clusterId, members }: ClusterList): number {

@@ -252,3 +252,9 @@ it('a joining host is not told to list its peer at localhost', async () => {
   const { findings } = await examine(stoppedNode({ data: emptyData, ...peersList(members) })(), 'node');
   expect(findings[0]?.fix).toMatch(/^it cannot join while the member list has m2 at localhost/);
 });
+
+it('a removed member that still answers is not taken for the last member at a new address', async () => {
+  const askPeer = async (url: string) => (url === peerUrl(2) ? { clusterId: 0n, members: [memberOf(3)] } : undefined);
+  const { findings } = await examine(stoppedNode({ data: logOf(0n, { isRemoved: true }), askPeer })(), 'node');
+  expect(findings).toMatchObject([{ code: 'member-removed', fix: expect.stringContaining('URL of another member') }]);
+});
