@@ -20,7 +20,7 @@ const SHELL = /^-?(sh|ash|bash|rbash|dash|busybox|zsh|m?ksh|t?csh|fish|nu|pwsh|e
 const COMMAND_OPTION = /^(-(?!norc$|rcfile$|restricted$)[a-zA-Z]*c[a-zA-Z]*$|--commands?(=|$))/;
 
 /** The words after such an option name no script. They prepare an interactive shell, as in an editor's terminal. */
-const STARTUP_OPTION = /^(--?(rcfile|init-file|init-command|execute|config|emulate|features)|-[Cs])$/;
+const STARTUP_OPTION = /^(--?(rcfile|init-file|init-command|execute|(env-)?config|emulate|features)|-[Cs])$/;
 
 /** `bash -ic` may replace itself by its last command, whose parent is then the shell that runs the script's file. */
 function runsScript(args: readonly string[]): boolean {

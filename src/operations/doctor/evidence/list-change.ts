@@ -1,6 +1,6 @@
 /** The preconditions for a change of a member list: a quorum, and the right endpoints. */
 import type { Member } from '../../../protocol/wire/index.ts';
-import { type ClusterGroup, clusterIdOf } from '../../cluster/index.ts';
+import { clusterIdOf } from '../../cluster/index.ts';
 import { derived, hasQuorumIn } from './facts.ts';
 import { haveSameItems } from './urls.ts';
 
@@ -21,7 +21,5 @@ export const listAccess = derived(async (facts): Promise<ListAccess> => {
   // Separate clusters can have the same ID.
   const withId = groups.filter(([view]) => clusterIdOf(view) === facts.clusterId);
   const own = withId.find(([view]) => haveSameItems(entriesOf(view.members), entriesOf(facts.members))) ?? withId[0];
-  return { hasQuorum, endpoints: own === undefined ? 'URL' : endpointsIn(own) };
+  return { hasQuorum, endpoints: own ? [...new Set(own.map(({ endpoint }) => endpoint))].join(',') : 'URL' };
 });
-
-const endpointsIn = (group: ClusterGroup): string => [...new Set(group.map(({ endpoint }) => endpoint))].join(',');

@@ -227,11 +227,13 @@ const endsWithOutage = ({ events }: Run, { last: { timeMs = Number.NaN } }: LogE
 const isSideEffect = (event: LogEvent): boolean => isSymptom(event) || event.code === 'wrong-member';
 
 /** Leaves out the causes that never end etcd, and the symptoms, which lead nowhere. */
-function precedesEnd({ stopped, failed }: LoggedMember, event: LogEvent): boolean {
+function precedesEnd({ stopped, failed, situation }: LoggedMember, event: LogEvent): boolean {
   const run = failed ?? (stopped?.end.kind === 'planned' ? undefined : stopped?.logged);
   if (run === undefined || ('event' in run.ending && run.ending.event !== undefined)) return false;
   const { per } = ruleOf(event);
-  const isHarmless = per === 'caller' || ['clock-differs', 'force-new-cluster', 'wrong-cluster'].includes(event.code);
+  const isHarmless = per === 'caller' || event.code === 'clock-differs' || event.code === 'force-new-cluster';
+  // Two clusters cannot be compared while all members are down. A start is safe, because they refuse each other.
+  if (event.code === 'wrong-cluster' && situation?.asked.length && situation.other === undefined) return false;
   if (!run.events.includes(event) || isSideEffect(event) || isHarmless) return false;
   return !((run.last.timeMs ?? 0) - (event.last.timeMs ?? Number.NaN) > LEAD_MS);
 }

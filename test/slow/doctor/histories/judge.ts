@@ -98,7 +98,12 @@ class Visit {
     const asksForLogin = (hasSteps(screen) || asksToChoose(screen) ? screen.fix : screen.text).includes('--user');
     if (!this.#history.hasAuth || !asksForLogin) return screen;
     this.diary.push(`--- on ${machine.name}, without a login\n${screen.text}`);
-    return this.#read(this.#site, machine, [...flags, LOGIN]);
+    const withLogin = await this.#read(this.#site, machine, [...flags, LOGIN]);
+    // Only a client that logs in can see that a member refuses tokens.
+    const isPassDoubted = screen.isOk && !withLogin.isOk && !withLogin.text.includes('invalid auth token');
+    if (isPassDoubted && !(await this.#takesWrites(machine)))
+      this.faults.push(`${machine.name} takes no writes, but is called healthy without a login`);
+    return withLogin;
   }
 
   async #takesWrites(machine: Machine): Promise<boolean> {

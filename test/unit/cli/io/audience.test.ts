@@ -130,6 +130,7 @@ describe('the test for an interactive shell', () => {
     ['-norc', true],
     ['--init-file /Applications/An Editor/init.sh', true],
     ['-C source init.fish', true],
+    ['--env-config env.nu --config config.nu', true],
     ['ash', true],
     ['-s argument', true],
     ['--emulate sh', true],

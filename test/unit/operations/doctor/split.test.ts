@@ -5,9 +5,9 @@ import type { Facts } from '../../../../src/operations/doctor/evidence/facts.ts'
 import type { LocalNode } from '../../../../src/host/machine/facts/index.ts';
 import { read } from '../../host/etcd-log/read.ts';
 import { NO_RECORDS } from './causes/past-runs.ts';
-import { clientUrl, closed, failedWith, failing, locked, peerUrl, ports } from './causes/scenes.ts';
-import { factsOf, now, up, withoutList } from './facts.ts';
-import { dataOf, nodeOf, settingsOf } from './node-facts.ts';
+import { clientUrl, closed, failedWith, failing, locked, peerUrl, ports, stoppedNode } from './causes/scenes.ts';
+import { factsOf, memberOf, now, up, withoutList } from './facts.ts';
+import { dataOf, nodeOf, settingsOf, three } from './node-facts.ts';
 
 const line = (secondsAgo: number, msg: string, fields: object = {}): string =>
   `${JSON.stringify({ level: 'warn', ts: new Date(now.getTime() - secondsAgo * 1000), caller: 'rafthttp/http.go:1', msg, ...fields })}\n`;
@@ -32,6 +32,22 @@ it.each([
   ['calls that have ceased leave only the advice on the release', 1, [A, B], 60, 'warn release-data-fault'],
 ])('%s', async (_, size, callers, secondsAgo, expected) => {
   expect(await firstFinding(size, callers, secondsAgo)).toBe(expected);
+});
+
+it.each([
+  ['knows no other member, so the log is the only evidence', [memberOf(1)], true],
+  ['knows other members, which are all down', three, false],
+])('whether a cluster ID mismatch is reported for a killed member that %s', async (_, members, isLead) => {
+  const log = await read(line(600, 'ready to serve client requests') + line(30, 'request cluster ID mismatch'));
+  const list = members.map(({ name, peerURLs }) => `${name}=${peerURLs[0]}`).join();
+  const node = {
+    settings: settingsOf({ 'initial-cluster': list }),
+    data: dataOf(0n, { readList: () => ({ kind: 'list', members, isRemoved: false, isBlank: false }) }),
+    askPeer: async () => 'refused',
+  };
+  const records = async () => [{ ...NO_RECORDS, name: 'm1', isRunning: false, log }];
+  const { findings } = await examine({ ...stoppedNode(node)(), records }, ['log']);
+  expect(findings.some(({ code }) => code === 'wrong-cluster')).toBe(isLead);
 });
 
 const fixWithoutLeader = async (facts: Facts): Promise<string | undefined> =>

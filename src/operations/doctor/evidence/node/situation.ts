@@ -189,7 +189,7 @@ async function askPeers(node: LocalNode, urls: readonly string[], ownUrls: reado
 /** A removed member that still runs lists only the other members. If one is left, that member seems to have answered. */
 const isFromRemoved = ({ url, list: { members } }: PeerReport, known: readonly Member[]): boolean =>
   members.length === 1 &&
-  known.some(({ ID }) => ID === members[0]?.ID) &&
+  members.every(({ ID, peerURLs }) => !peerURLs.includes(url) && known.some((each) => each.ID === ID)) &&
   known.some(({ ID, peerURLs }) => ID !== members[0]?.ID && peerURLs.includes(url));
 
 /** How closely a cluster is related to this member; 0 if nothing relates them. */
