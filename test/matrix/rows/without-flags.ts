@@ -41,12 +41,12 @@ export const FLAGS_WITHOUT_ROW: Readonly<Record<string, readonly string[]>> = {
   ],
   'decides by the content of the keys, in any state; test/integration/scenarios/write-back-guards.gate.test.ts has the guards':
     [...of('import, rollback', 'expired-leases include-locks')],
-  'decides by the content of the keys, in any state; test/unit/cli/commands/edits/object-guards.test.ts has the guards':
+  'decides by the content of the keys, in any state; test/unit/cli/commands/edits/object-guards.gate.test.ts has the guards':
     of(
       'cp, import, make-mirror, mv, rollback',
       'allow-partial-names allow-volume-deletion allow-terminating allow-unreadable',
     ),
-  'lifts a guard that only the content of the keys raises; test/unit/cli/commands/edits/object-guards.test.ts has the guard':
+  'lifts a guard that only the content of the keys raises; test/unit/cli/commands/edits/object-guards.gate.test.ts has the guard':
     of('cp, import, make-mirror, mv', 'allow-misplaced'),
   'leaves out steps of a row, or moves a threshold': [
     ...of('alarm resolve, defrag', 'max-usage'),
