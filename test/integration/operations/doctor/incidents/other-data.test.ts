@@ -147,7 +147,7 @@ describeIncidents('on its node, the data lies elsewhere', [
     cure: async (scene, fix) => {
       const host = scene.host(1);
       await host.process.stop();
-      await scene.shell(/`(mkdir [^`]+)`/.exec(fix)?.[1] ?? 'false');
+      await scene.shell(/`(mkdir [^`]*member\.old-[^`]+)`/.exec(fix)?.[1] ?? 'false');
       expect(await scene.paste('etcdutl snapshot get m1/orders/member.old-*/snap/db written --prefix')).toContain(
         'new-store',
       );
