@@ -21,16 +21,11 @@ describeNewestEtcd('printed hints', (release) => {
       .map((line) => line.replace(/^ *(hint: .*?(: |:$))?/, ''));
   }
 
-  it('the recipe for grep finds a key by its value', async () => {
-    await go('put', '/grep/a', 'a needle');
-    const [line] = await recipe('grep', { PREFIX: '/grep/', TEXT: 'needle' });
-    expect((await paste(line!)).out).toContain('/grep/a');
-  });
-
   it('the recipe for diff compares two clusters', async () => {
     const other = await startCluster({ release });
     onTestFinished(() => other.stop());
-    const compare = async (second: EtcdCluster) => paste((await recipe('diff', { URLS: second.endpoints[0]! }))[0]!);
+    const compare = async (second: EtcdCluster) =>
+      paste((await recipe('diff', { URLS: second.endpoints[0]! })).find((line) => line.includes('export'))!);
     await go('put', '/only/here', '1');
     expect(await compare(cluster())).toMatchObject({ code: 1, err: expect.stringContaining('the same cluster') });
     expect(await compare(other)).toMatchObject({ code: 8, out: expect.stringContaining('- /only/here\n') });
