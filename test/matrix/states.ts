@@ -16,6 +16,7 @@ import type { World } from './world.ts';
  * - `voters`: there is no learner, which refuses most requests
  * - `endpoints`: no endpoint accepts a request and then fails it, since a write is never retried elsewhere
  * - `history`: earlier revisions and keys are still there
+ * - `keys`: the cluster has keys
  * - `agreement`: all members have the same data
  * - `answers`: something listens at every given endpoint that is not a member's
  * - `transactions`: transactions without a put are accepted, which etcd 3.3 refuses once its file has passed the quota
@@ -32,6 +33,7 @@ export type Condition =
   | 'space'
   | 'root'
   | 'history'
+  | 'keys'
   | 'agreement'
   | 'answers'
   | 'transactions'
@@ -204,7 +206,11 @@ export const states = {
       for (let count = 0; count < 10; count++) await world.store.put({ [`/app/c/${count}`]: 'after' });
     },
   },
-  wiped: { replacesData: true, lacks: ['history'], enter: (world) => world.restart([undefined, undefined, undefined]) },
+  wiped: {
+    replacesData: true,
+    lacks: ['history', 'keys'],
+    enter: (world) => world.restart([undefined, undefined, undefined]),
+  },
   password: { lacks: [], enter: (world) => signIn(world, ROOT) },
   'password, member down': { lacks: ['members'], enter: (world) => signIn(world, ROOT).then(() => killLast(world)) },
   'non-root user': { lacks: ['root', 'second prefix'], enter: (world) => signIn(world, APP_USER) },

@@ -3,8 +3,8 @@ import { expect } from 'vitest';
 import type { Job, Row, Rows } from '../row.ts';
 import { type Keys, keysOf, under } from '../store.ts';
 
-const reading = (goal: Job['goal']): Row => ({
-  needs: ['quorum', 'endpoints', 'solitude', 'disk'],
+const reading = (goal: Job['goal'], ...more: Row['needs']): Row => ({
+  needs: ['quorum', 'endpoints', 'solitude', 'disk', ...more],
   prepare: () => ({ goal }),
 });
 
@@ -21,8 +21,9 @@ export const keyRows: Rows = {
   'etcdctl ls /app/ --recursive': reading(({ out, before }) =>
     expect(out.split('\n').slice(0, -1)).toEqual(Object.keys(under('/app/', before))),
   ),
-  'etcdctl grep -L no-such-text /app/': reading(({ out, before }) =>
-    expect(out.split('\n').slice(0, -1)).toEqual(Object.keys(under('/app/', before))),
+  'etcdctl grep -L no-such-text /app/': reading(
+    ({ out, before }) => expect(out.split('\n').slice(0, -1)).toEqual(Object.keys(under('/app/', before))),
+    'keys',
   ),
   'etcdctl top /app/ --limit=1': reading(({ out, before }) =>
     expect(out.includes('/app/large')).toBe('/app/large' in before),
