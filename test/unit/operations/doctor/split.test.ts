@@ -40,7 +40,7 @@ it.each([
 ])('whether a cluster ID mismatch is reported for a killed member that %s', async (_, members, isLead) => {
   const log = await read(line(600, 'ready to serve client requests') + line(30, 'request cluster ID mismatch'));
   const list = members.map(({ name, peerURLs }) => `${name}=${peerURLs[0]}`).join();
-  const node = {
+  const node: Partial<LocalNode> = {
     settings: settingsOf({ 'initial-cluster': list }),
     data: dataOf(0n, { readList: () => ({ kind: 'list', members, isRemoved: false, isBlank: false }) }),
     askPeer: async () => 'refused',
