@@ -10,6 +10,7 @@ import { etcdutlTree } from '../../../../src/cli/etcdutl-tree.ts';
 import { main } from '../../../../src/cli/main.ts';
 import { editsIn } from '../../../integration/operations/doctor/incidents/on-node.ts';
 import { fixOn, hostsIn } from '../../../integration/operations/doctor/incidents/read-screen.ts';
+import type { Flags } from '../../../integration/operations/doctor/incidents/scene.ts';
 import { fakeIo } from '../../../support/fakes/fake-io.ts';
 import { printedArguments } from '../../../support/printed-commands.ts';
 import { LOGIN_TIMEOUT_MS, type Machine } from './machine.ts';
@@ -116,6 +117,12 @@ async function prepareHost(site: Site, screen: Screen): Promise<Machine> {
   return other;
 }
 
+/** The settings that `member replace` has printed, if the fix refers to them instead of naming its own. */
+function printedSettings(steps: string, output: string): Flags {
+  if (!steps.includes('with the settings that it prints')) return {};
+  return Object.fromEntries(output.matchAll(/--(initial-[\w-]+)=(\S+)/g).map(([, flag, value]) => [flag, value]));
+}
+
 /** Carries out the steps of a fix. Returns the output of a command that has failed. */
 export async function follow(site: Site, screen: Screen): Promise<string | undefined> {
   const [machine, steps] = [await prepareHost(site, screen), stepsOf(screen)];
@@ -140,7 +147,8 @@ export async function follow(site: Site, screen: Screen): Promise<string | undef
         if ((await Promise.race([run.ended, sleep(100)])) !== undefined) return `${command}\n${run.io.err()}`;
     } else if ((await run.ended) !== 0) return `${command}\n${run.io.err()}`;
   }
-  machine.host.flags = { ...machine.host.flags, ...editsIn(steps) };
+  const printed = replacement && printedSettings(steps, replacement.io.out() + replacement.io.err());
+  machine.host.flags = { ...machine.host.flags, ...editsIn(steps), ...printed };
   if (START.test(steps) || RESTART.test(steps) || replacement) machine.start();
   await site.serving();
   const [, count, unit] = LOOP_ENDS.exec(steps) ?? [];
