@@ -26,6 +26,7 @@ const founding = peersList([memberOf(1, { clientURLs: [] }), ...others]);
 const succeeded = peersList([memberOf(9, { name: 'm1' }), ...others]);
 /** The member list of restored members that have had no quorum yet. */
 const restored = peersList(three.map((member) => ({ ...member, name: '', clientURLs: [] })));
+const running: Partial<LocalNode> = { isStopped: false, process: settingsOf() };
 const existing = (flags: Flags = {}) => settingsOf({ 'initial-cluster-state': 'existing', ...flags });
 
 const logOf = (clusterId: bigint, changes: { isRemoved?: boolean; isBlank?: boolean; lastIndex?: bigint }) =>
@@ -60,6 +61,10 @@ describeCause('foreign-data', {
       () => ({ ...stoppedNode(added)(), containment: answering('lacks') }),
       { fix: expect.stringMatching(/^if a restore is under way.*Save both sides.*help recovery$/) },
     ],
+    'a member that was left running during such a restore, and hangs': [
+      () => ({ ...stoppedNode({ ...added, ...running })(), containment: answering('lacks') }),
+      { fix: expect.stringMatching(/^if a restore is under way.*keep it stopped.*Save both sides.*help recovery$/) },
+    ],
     'a data directory that was replaced while etcd ran': [servingNode({ data: dataOf(8n) }), fails('m1')],
   },
   ignores: {
@@ -67,6 +72,15 @@ describeCause('foreign-data', {
     'a restored member that has not been started yet': stoppedNode({
       ...added,
       data: dataOf(0n, { read: () => ({ kind: 'member', memberId: 1n, clusterId: 0n, restoredAt: new Date(0) }) }),
+    }),
+    'a restored member that runs, and waits for its first quorum': stoppedNode({
+      ...restored,
+      ...running,
+      data: dataOf(0n, { read: () => ({ kind: 'member', memberId: 1n, clusterId: 0n, restoredAt: new Date(0) }) }),
+    }),
+    'a running member whose name only a lagging peer lacks': stoppedNode({
+      ...running,
+      askPeer: async (url) => (url === peerUrl(2) ? added : peersList()).askPeer?.(url),
     }),
     'another cluster ID in a log that has no writes': stoppedNode({ data: logOf(8n, { isBlank: true }) }),
   },
