@@ -1,4 +1,4 @@
-/** What the member list of a cluster shows about a stopped member's files. Unlike the keys, that list needs no login. */
+/** What the member list of a cluster shows about a member's files. Unlike the keys, that list needs no login. */
 import { formatId } from '../../base/etcd/member-ids.ts';
 import type { ClusterList, StoredData, StoredList } from '../../host/machine/facts/index.ts';
 import type { Member } from '../../protocol/wire/index.ts';

@@ -107,8 +107,8 @@ async function withData(situation: Situation, stored: StoredMember, facts: Facts
   // refers to lost entries.
   if (list?.isBlank && hasStarted(listed) && !isRunning) return [{ kind: 'data-lost', other, entry: listed }];
   // A restore also forgets the names, which a cluster that was founded anew takes from --initial-cluster.
-  const isForgotten = standingOf(situation).isForgotten && listed.name === '';
-  if (isForgotten && (!isRunning || (await isUnnamedEverywhere(situation, other, listed))))
+  // A peer that lags lacks the name too. The quorum may depend on a running member, so then all peers have to agree.
+  if (standingOf(situation).isForgotten && listed.name === '' && (!isRunning || situation.isUnnamedAtAllPeers))
     return [{ kind: 'not-restored', other, entry: listed }];
   // A running member may have acknowledged more entries since its log was read.
   const lastIndex = isRunning ? undefined : list?.lastIndex;
@@ -120,12 +120,6 @@ async function withData(situation: Situation, stored: StoredMember, facts: Facts
   const logged = stopped?.logged?.events.find(({ rule }) => rule === 'entries-lost')?.details.index;
   const acknowledged = [...indexes, BigInt(logged ?? 0)].find((index) => index !== undefined && index > lastIndex);
   return acknowledged === undefined ? [] : [{ kind: 'reverted', lastIndex, acknowledged, other, entry: listed }];
-}
-
-/** A peer that lags lacks the name too. The quorum may depend on a running member, so one peer's list is not enough. */
-async function isUnnamedEverywhere({ node }: Situation, { urls }: OtherCluster, { ID }: Member): Promise<boolean> {
-  const lists = await Promise.all(urls.map((url) => node.askPeer(url)));
-  return lists.every((list) => typeof list === 'object' && !list.members.some((each) => each.ID === ID && each.name));
 }
 
 /**

@@ -64,6 +64,8 @@ export interface Situation {
   readonly failures: ReadonlyMap<string, 'locked' | ConnectFailure>;
   /** Undefined if no other member has answered, or none had to be asked. */
   readonly other: OtherCluster | undefined;
+  /** Whether peers have answered, and all list the member without a name. `other` has the list of only one peer. */
+  readonly isUnnamedAtAllPeers: boolean;
 }
 
 interface PeerReport {
@@ -119,6 +121,7 @@ async function surveyNode(facts: Facts, node: LocalNode): Promise<Situation> {
   const given = own ? [] : answering.map(({ member }) => ({ url: member.peerURLs[0] ?? '', list: cluster }));
   const related = given.filter(({ list }) => rankOf(self, list) > 0 || stored?.kind === 'empty');
   const other = chooseCluster(self, [...accounts.filter((each) => !isFromRemoved(each, known)), ...related]);
+  const names = accounts.map(({ list }) => list.members.find(({ ID }) => ID === ownId)?.name);
   const subject = localSubject(facts, node);
   return {
     subject,
@@ -136,6 +139,7 @@ async function surveyNode(facts: Facts, node: LocalNode): Promise<Situation> {
     asked,
     failures,
     other,
+    isUnnamedAtAllPeers: names.length > 0 && names.every((name) => name === ''),
   };
 }
 

@@ -13,6 +13,7 @@ import {
   peersList,
   peerUrl,
   servingNode,
+  silentNode,
   stoppedNode,
   withoutService,
 } from './scenes.ts';
@@ -26,7 +27,7 @@ const founding = peersList([memberOf(1, { clientURLs: [] }), ...others]);
 const succeeded = peersList([memberOf(9, { name: 'm1' }), ...others]);
 /** The member list of restored members that have had no quorum yet. */
 const restored = peersList(three.map((member) => ({ ...member, name: '', clientURLs: [] })));
-const running: Partial<LocalNode> = { isStopped: false, process: settingsOf() };
+const runningNode = (changes: Partial<LocalNode>) => silentNode({ process: settingsOf(), ...changes });
 const existing = (flags: Flags = {}) => settingsOf({ 'initial-cluster-state': 'existing', ...flags });
 
 const logOf = (clusterId: bigint, changes: { isRemoved?: boolean; isBlank?: boolean; lastIndex?: bigint }) =>
@@ -62,7 +63,7 @@ describeCause('foreign-data', {
       { fix: expect.stringMatching(/^if a restore is under way.*Save both sides.*help recovery$/) },
     ],
     'a member that was left running during such a restore, and hangs': [
-      () => ({ ...stoppedNode({ ...added, ...running })(), containment: answering('lacks') }),
+      () => ({ ...runningNode(added)(), containment: answering('lacks') }),
       { fix: expect.stringMatching(/^if a restore is under way.*keep it stopped.*Save both sides.*help recovery$/) },
     ],
     'a data directory that was replaced while etcd ran': [servingNode({ data: dataOf(8n) }), fails('m1')],
@@ -73,13 +74,11 @@ describeCause('foreign-data', {
       ...added,
       data: dataOf(0n, { read: () => ({ kind: 'member', memberId: 1n, clusterId: 0n, restoredAt: new Date(0) }) }),
     }),
-    'a restored member that runs, and waits for its first quorum': stoppedNode({
+    'a restored member that runs, and waits for its first quorum': runningNode({
       ...restored,
-      ...running,
       data: dataOf(0n, { read: () => ({ kind: 'member', memberId: 1n, clusterId: 0n, restoredAt: new Date(0) }) }),
     }),
-    'a running member whose name only a lagging peer lacks': stoppedNode({
-      ...running,
+    'a running member whose name only a lagging peer lacks': runningNode({
       askPeer: async (url) => (url === peerUrl(2) ? added : peersList()).askPeer?.(url),
     }),
     'another cluster ID in a log that has no writes': stoppedNode({ data: logOf(8n, { isBlank: true }) }),
